@@ -1,28 +1,15 @@
-// The API server stands in for the isolated k3s too: a namespace is listed before it is deleted.
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { interceptMutations } from '@drover/agent'
-import { STEPS, type StepParams } from '@drover/protocol'
-import type { NamespaceReport } from '@drover/protocol/volumes'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { asAdmin } from '../../../packages/agent/src/host/read/kube-objects.ts'
-import { compareNamespace } from '../../../packages/agent/src/steps/namespaces/compare-namespace.ts'
-import { writeExport } from '../../../packages/agent/src/steps/namespaces/export-file.ts'
-import {
-  listNamespace,
-  type NamespaceContents,
-} from '../../../packages/agent/src/steps/namespaces/list-namespace.ts'
 import { startCluster, type TestCluster } from '../../kit/kubernetes/cluster.ts'
 import { defineCustomResources } from '../../kit/kubernetes/custom-resources.ts'
 import { hasKubernetes } from '../../kit/kubernetes/programs.ts'
-import type { StepOptions } from '../../kit/kubernetes/test-host.ts'
 import { until } from '../../kit/kubernetes/until.ts'
-import { STEP_TEST_SECRETS } from '../step/step-case.ts'
-import { runTwice } from './run-twice.ts'
+import { jobOf, namespaceIn, objectOf, outcomesOf, serviceOf } from './namespace-site.ts'
 import { claimOf, deploymentOf, podSpecOf } from './volume-site.ts'
 
-const { id } = STEPS['namespace.restore'].example
 const PASSWORD = 'made-by-hand'
 const CHART = `apiVersion: v1
 kind: Secret
@@ -43,24 +30,6 @@ spec:
       spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } }
 `
 
-const objectOf = (kind: string, name: string, { metadata = {}, ...rest }: Record<string, unknown> = {}) => ({
-  apiVersion: 'v1',
-  kind,
-  metadata: { name, ...(metadata as object) },
-  ...rest,
-})
-const serviceOf = (name: string, spec: object) =>
-  objectOf('Service', name, { spec: { selector: { app: name }, ports: [{ port: 80 }], ...spec } })
-const jobOf = (name: string) =>
-  objectOf('Job', name, {
-    apiVersion: 'batch/v1',
-    spec: { template: { spec: podSpecOf(name, [], { restartPolicy: 'Never' }) } },
-  })
-const outcomesOf = ({ groups }: NamespaceReport): Record<string, string> =>
-  Object.fromEntries(
-    groups.flatMap(({ outcome, kind, names }) => names.map((name) => [`${kind} ${name}`, outcome])),
-  )
-
 describe.skipIf(!hasKubernetes('the restore of namespaces'))('namespace.restore', () => {
   let cluster: TestCluster
   const chart = mkdtempSync(join(tmpdir(), 'drover-chart-'))
@@ -75,41 +44,13 @@ describe.skipIf(!hasKubernetes('the restore of namespaces'))('namespace.restore'
     rmSync(chart, { recursive: true })
   })
 
-  const useNamespace = (namespace: string) => {
-    const { host, root, runStep } = cluster.hostOf('one')
-    const kubectl = (line: string, input?: string) => cluster.kubectl(`-n ${namespace} ${line}`, input)
-    const run = (params: Partial<StepParams<'namespace.restore'>>, options?: StepOptions) =>
-      runStep('namespace.restore', { namespace, restored: [], ...params }, options)
-    const snapshot = () => listNamespace(asAdmin(host), namespace)
-    return {
-      kubectl,
-      run,
-      snapshot,
-      host,
-      file: () => readFileSync(`${root}/var/lib/drover/namespaces/${id}`, 'latin1'),
-      field: (name: string, path: string) => kubectl(`get ${name} -o jsonpath={${path}}`),
-      apply: (items: readonly object[], how = '--server-side') =>
-        kubectl(`apply ${how} -f -`, JSON.stringify({ apiVersion: 'v1', kind: 'List', items })),
-      helm: (version: number, password = 'first') =>
-        cluster.helm(
-          `upgrade --install db ${chart} -n ${namespace} --create-namespace --set version=${String(version)},password=${password}`,
-        ),
-      lose: async (): Promise<NamespaceContents> => {
-        const contents = await snapshot()
-        await cluster.kubectl(`delete namespace ${namespace}`)
-        return contents as NamespaceContents
-      },
-      plan: async (contents: NamespaceContents): Promise<NamespaceReport> => {
-        const { missing, report } = await compareNamespace(host, namespace, contents)
-        await writeExport(host, { params: { namespace, id }, secrets: STEP_TEST_SECRETS }, missing)
-        return report
-      },
-      restore: async (): Promise<void> => {
-        for (const pass of ['first', 'final'] as const)
-          await runTwice(cluster, [`/api/v1/namespaces/${namespace}`], () => run({ pass }))
-      },
-    }
-  }
+  const useNamespace = (namespace: string) => ({
+    ...namespaceIn(cluster, namespace),
+    helm: (version: number, password = 'first') =>
+      cluster.helm(
+        `upgrade --install db ${chart} -n ${namespace} --create-namespace --set version=${String(version)},password=${password}`,
+      ),
+  })
 
   it('brings back what users made, leaves the rest to Kubernetes, and kubectl goes on working', async () => {
     const shop = useNamespace('shop')
@@ -147,10 +88,7 @@ describe.skipIf(!hasKubernetes('the restore of namespaces'))('namespace.restore'
       uid: await shop.field('service/web', '.metadata.uid'),
     }
     await shop.apply([objectOf('ConfigMap', 'attached', { metadata: { ownerReferences: [owner] } })])
-    await shop.kubectl('wait --for jsonpath={.status.ready}=1 job/done')
-    const pod = (await shop.kubectl('get pod -l job-name=done -o name')).trim()
-    await shop.kubectl(`patch ${pod} --subresource status -p {"status":{"phase":"Succeeded"}}`)
-    await shop.kubectl('wait --for condition=Complete job/done')
+    await shop.endJob('done', 'Succeeded')
     await shop.kubectl('wait --for condition=Available deployment/web')
     const addresses = () => shop.field('service/web', "['spec.clusterIP','spec.ports']")
     const before = { addresses: await addresses(), token: await shop.field('secret/ci', '.data.token') }
@@ -169,9 +107,13 @@ describe.skipIf(!hasKubernetes('the restore of namespaces'))('namespace.restore'
     expect(report.claims).toEqual([
       { name: 'files', live: 'missing', getsWorkload: true, retainedVolume: null },
     ])
-    expect(JSON.stringify(report) + shop.file()).not.toContain(btoa(PASSWORD))
+    expect(JSON.stringify([report, shop.files()])).not.toContain(btoa(PASSWORD))
 
-    await shop.restore()
+    const { differences } = await shop.restore()
+    expect(differences.map((line) => line.replace(/,.*/, ''))).toEqual([
+      'Secret ci has a new token',
+      'Job running is suspended',
+    ])
     await shop.kubectl('wait --for condition=Available deployment/web')
     await shop.kubectl('wait --for jsonpath={.data.token} secret/ci')
     expect(await shop.field('secret/ci', '.data.token')).not.toBe(before.token)
@@ -179,11 +121,15 @@ describe.skipIf(!hasKubernetes('the restore of namespaces'))('namespace.restore'
     expect(await shop.field('serviceaccount/default', '.imagePullSecrets[0].name')).toBe('registry')
     expect(await shop.field('namespace/shop', '.metadata.labels.team')).toBe('a')
     expect(await shop.field('service/peers', '.spec.clusterIP')).toBe('None')
-    expect(await shop.field('configmap/attached', '.metadata.ownerReferences')).toBe('')
-    expect(await shop.field('jobs', '.items[*].metadata.name')).toBe('running')
+    expect(await shop.field('configmap/attached', '.metadata.ownerReferences[0].uid')).toBe(
+      await shop.field('service/web', '.metadata.uid'),
+    )
+    expect(await shop.field('jobs', '.items[*].metadata.name')).toBe('done running')
     expect(await addresses()).toBe(before.addresses)
-    expect(await shop.kubectl('get all,secret,cm,sa,pvc -l drover.io/restoring -o name')).toBe('')
-    expect(shop.file()).toBe('')
+    expect(await shop.kubectl('get service,deployment,job,pod,secret,cm,sa,pvc -o yaml')).not.toContain(
+      'drover.io/restoring',
+    )
+    expect(Object.keys(shop.files())).toEqual(['export-1.index'])
     await shop.apply(manifests('next'))
     await shop.apply([objectOf('ConfigMap', 'old-style', { data: { a: '3' } })], '--validate=false')
     expect(await shop.field('configmap/old-style', '.data')).toBe('{"a":"3"}')
@@ -267,17 +213,23 @@ describe.skipIf(!hasKubernetes('the restore of namespaces'))('namespace.restore'
       'helmcharts.helm.cattle.io gone': 'no-api',
       'Service web': 'new-address',
     })
-    expect(report.claims).toMatchObject([{ retainedVolume: volume }])
+    expect(report.claims).toMatchObject([{ retainedVolume: { name: volume, folder: { node: 'one' } } }])
 
-    await lab.run({ pass: 'first' })
-    expect(await lab.run({ pass: 'final' })).toMatchObject({
-      type: 'FAILED',
-      message: expect.stringContaining('refused Pod bare: pods "bare" is forbidden') as string,
+    expect(report.groups.find(({ outcome }) => outcome === 'new-address')?.notes).toEqual({
+      web: 'default/web has the node port 30080',
     })
+
+    await expect(lab.restoreHastily(200)).rejects.toThrow(
+      /Pod bare can't be created: .*pods "bare" is forbidden.*Deployment web doesn't run: .*violates PodSecurity/,
+    )
     expect(await lab.field('addon/stays', '.spec.source')).toBe('here')
     await cluster.kubectl('label namespace lab pod-security.kubernetes.io/enforce-')
-    await lab.restore()
-    await lab.kubectl(`patch pv ${volume} -p {"spec":{"claimRef":{"uid":null,"resourceVersion":null}}}`)
+    await lab.kubectl('rollout restart deployment/web')
+    const { differences } = await lab.restore()
+    const port = await lab.field('service/web', '.spec.ports[0].nodePort')
+    expect(differences).toContain(
+      `Service web has the node port ${port} instead of 30080, which default/web has now`,
+    )
     await lab.kubectl('wait --for jsonpath={.status.phase}=Bound pvc/files')
     expect(await lab.field('pvc/files', '.spec.volumeName')).toBe(volume)
   })

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { STEPS } from '@drover/protocol'
 import type { SavedObject } from '../../../packages/agent/src/core/namespaces/saved-object.ts'
-import { sealObjects } from '../../../packages/agent/src/steps/namespaces/export-file.ts'
+import { seal } from '../../../packages/agent/src/steps/namespaces/export-file.ts'
 
 const FOLDER = '/var/lib/drover/namespaces'
 
@@ -15,10 +15,19 @@ const saved = (kind: string, name: string): SavedObject => {
   }
 }
 
-/** Writes the file that `namespace.read` leaves for `namespace.restore`. */
+/** Writes the files that `namespace.read` leaves for `namespace.restore`. */
 export const putNamespaceExport = (root: string, secrets: Readonly<Record<string, string>>): void => {
   const params = STEPS['namespace.restore'].example
-  const objects = [saved('StatefulSet', 'db'), saved('Deployment', 'web')]
+  const put = (file: string, content: unknown): void =>
+    writeFileSync(
+      `${root}${FOLDER}/${params.id}.${file}`,
+      seal({ params, secrets }, JSON.stringify(content)),
+      { mode: 0o600 },
+    )
   mkdirSync(root + FOLDER, { recursive: true, mode: 0o700 })
-  writeFileSync(`${root}${FOLDER}/${params.id}`, sealObjects({ params, secrets }, objects), { mode: 0o600 })
+  const chunks = [saved('StatefulSet', 'db'), saved('Deployment', 'web')].map((object, at) => {
+    put(`missing-${String(at)}`, [object])
+    return { file: `missing-${String(at)}`, resource: object.resource.name }
+  })
+  put('index', { chunks, resources: [], leftOut: [] })
 }

@@ -37,6 +37,7 @@ const state = {
   live: null as InspectionReport<'namespace'>,
   reports: {} as Record<string, NamespaceReport>,
   unready: [] as string[] | Error,
+  retainedBytes: 100 as number | Error,
 }
 
 const now = () => fixture.coordinator.clock.now()
@@ -83,12 +84,15 @@ beforeEach(async () => {
     if (topic === 'claim-pods') return { groups: [] }
     if (topic === 'unready-workloads')
       return state.unready instanceof Error ? state.unready : { names: state.unready }
+    if (topic === 'volume-size')
+      return state.retainedBytes instanceof Error ? state.retainedBytes : { bytes: state.retainedBytes }
     return topic === 'namespace' ? state.live : new Error('not simulated')
   })
-  server().result = ({ kind, params }) =>
-    kind === 'namespace.read'
-      ? { report: state.reports[(params as StepParams<'namespace.read'>).snapshot.name] ?? null }
-      : undefined
+  server().result = ({ kind, params }) => {
+    if (kind === 'namespace.read') return { report: state.reports[params.snapshot.name] ?? null }
+    const restored = { kinds: { Secret: 1 }, differences: ['Job pay is suspended'] }
+    return kind === 'namespace.restore' && params.pass === 'final' ? { restored } : undefined
+  }
 })
 
 it('restores from the newest snapshot that has the namespace, with the workloads after the data', async () => {
@@ -113,8 +117,67 @@ it('restores from the newest snapshot that has the namespace, with the workloads
     'creates Secret mail',
     'middlewares.traefik.io auth',
     'shop/cache has no backup',
+    'Restored for shop: Secret (1). This differs from the snapshot: Job pay is suspended',
   ])
     expect(screen).toContain(text)
+})
+
+it('can be typed again after its run has stopped between the passes', async () => {
+  site.claims.clear()
+  state.reports['newest'] = { ...COMPLETE, claims: [claimIn('data')] }
+  server().script = ({ kind }) =>
+    kind === 'volume.load' ? { code: 'copy.space', message: 'the disk is full' } : null
+  expect((await drover('restore home -n shop --yes --wait')).code).toBe(3)
+  server().script = () => null
+  expect(await drover('restore home -n shop --yes --wait')).toMatchObject({ code: 0 })
+  const passes = server().ledger.flatMap(({ kind, params }) =>
+    kind === 'namespace.restore' ? params.pass : [],
+  )
+  expect(passes).toEqual(['first', 'first', 'final'])
+})
+
+it.each([
+  [{}, 100, 'shop/data gets its retained volume'],
+  [{ folder: null }, 0, 'shop/data gets its retained volume'],
+  [{ name: 'moved-since', createdAt: 2 ** 50 }, 100, 'shop/data gets its retained volume moved-since'],
+  [{ name: 'older' }, 100, 'because the backup is of its later volume'],
+  [{ folder: { node: 'gone', path: '/a' } }, 100, 'because its host has left the cluster'],
+  [{}, 0, 'because it has only 0'],
+  [{}, new Error("its folder doesn't exist"), "because it can't be examined"],
+])('with the retained volume %j of %s bytes, the plan says "%s"', async (fields, bytes, text) => {
+  const name = site.claims.values().next().value.volume.name
+  site.claims.clear()
+  const retainedVolume = { name, createdAt: 0, folder: { node: 'node-1', path: '/a' }, ...fields }
+  Object.assign(state, {
+    retainedBytes: bytes,
+    reports: { newest: { ...COMPLETE, claims: [{ ...claimIn('data'), retainedVolume }] } },
+  })
+  const { screen } = await drover('restore home -n shop')
+  expect(screen).toContain(text)
+  expect(screen.includes('restores the data of shop/data')).toBe(text.startsWith('because'))
+})
+
+it('names the rights that it grants and the work that it holds, and the printed command starts a task', async () => {
+  const task = { kind: 'Restore', count: 1, names: ['old'] }
+  const groups = [
+    { outcome: 'outside', kind: 'ClusterRole', count: 1, names: ['shop'], notes: { shop: 'allows * on *' } },
+    { outcome: 'suspended', kind: 'Job', count: 1, names: ['pay'] },
+    { outcome: 'task', ...task },
+  ] as const
+  state.reports['newest'] = { groups: [...groups], claims: [] }
+  const { screen } = await drover('restore home -n shop')
+  expect(screen).toMatch(
+    /creates ClusterRole shop outside.*which allows \* on \*.*kubectl -n shop patch job pay/,
+  )
+  const [, command = ''] = /to run it again: drover (.*? --start \S+)/.exec(screen) ?? []
+  expect((await drover(command)).screen).toContain("Restore/old isn't among the one-time tasks")
+  state.reports['newest'] = {
+    groups: [{ outcome: 'created', ...task }],
+    started: ['Restore/old'],
+    claims: [],
+  }
+  expect((await drover(command)).screen).toContain('runs Restore/old again')
+  expect(server().ledger.at(-1)?.params).toMatchObject({ start: ['Restore/old'] })
 })
 
 it("approves no plan of another person's restore, which has taken the place of its own", async () => {
@@ -200,6 +263,8 @@ it('refuses an operator, a system namespace, an unknown snapshot or namespace, a
   )
   state.reports = {}
   expect((await drover('restore home -n shop')).screen).toContain('no backup of home has a namespace shop')
-  site.setCapability('node-1', CAPABILITY_FLOOR - 1)
-  expect((await drover('restore home -n shop')).screen).toContain('drover upgrade agents')
+  for (const capability of [CAPABILITY_FLOOR, CAPABILITY_FLOOR - 1]) {
+    site.setCapability('node-1', capability)
+    expect((await drover('restore home -n shop')).screen).toContain('drover upgrade agents')
+  }
 })

@@ -122,7 +122,7 @@ export const buildChangeRequest = ({ method, path, body }: KubeChange): Loopback
 })
 
 /** The size limit of an API response, enough for several hundred pods with their metadata. */
-const MAX_LIST_BYTES = 4_194_304
+export const MAX_RESPONSE_BYTES = 4_194_304
 
 /** k3s serves the metrics of all its components together, which can be tens of megabytes. */
 const MAX_METRICS_BYTES = 134_217_728
@@ -144,14 +144,14 @@ const cordonStateOf = (response: LoopbackResponse | null): NodeCordonState | nul
  */
 export const createKubeReader = (loopback: LoopbackClient, asKubelet = loopback): KubeReader => {
   const getAsAdmin: KubeReader['getAsAdmin'] = (path) =>
-    loopback({ ...AS_ADMIN, url: `${LOCAL_API_URL}${path}`, maxBytes: MAX_LIST_BYTES })
+    loopback({ ...AS_ADMIN, url: `${LOCAL_API_URL}${path}`, maxBytes: MAX_RESPONSE_BYTES })
   return {
     getAsAdmin,
     get: ({ who, port, address = '127.0.0.1' }, path, isTable = false) =>
       (who === 'admin' ? loopback : asKubelet)({
         ...(who === 'admin' ? AS_ADMIN : AS_KUBELET),
         url: `https://${address}:${String(port)}${path}`,
-        maxBytes: MAX_LIST_BYTES,
+        maxBytes: MAX_RESPONSE_BYTES,
         ...(isTable ? { accept: TABLE_ACCEPT_HEADER } : {}),
       }),
     metrics: () => loopback({ ...AS_ADMIN, url: `${LOCAL_API_URL}/metrics`, maxBytes: MAX_METRICS_BYTES }),

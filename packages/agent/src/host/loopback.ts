@@ -20,7 +20,12 @@ export type LoopbackRequest = {
   readonly basic?: string
 }
 
-export type LoopbackResponse = { readonly status: number; readonly body: string }
+export type LoopbackResponse = {
+  readonly status: number
+  readonly body: string
+  /** The body was larger than `maxBytes`. */
+  readonly isCutOff?: true
+}
 
 /** Sends an HTTP request to this host. Returns null if no complete response arrives in time. */
 export type LoopbackClient = (request: LoopbackRequest) => Promise<LoopbackResponse | null>

@@ -6,7 +6,6 @@ import { findingLines } from '../render/runs/findings.ts'
 const LEFT_OUT: readonly MessageCode[] = [
   'finding.namespace-no-api',
   'finding.namespace-unreadable',
-  'finding.namespace-claim-retained',
   'finding.volume-stays-lost',
 ]
 

@@ -181,8 +181,14 @@ export const SNAPSHOT_ERRORS = {
   'namespace.objects': {
     status: 409,
     retryable: false,
-    cause: "Some objects of a namespace's restore couldn't be created.",
+    cause: "Some objects of a namespace's restore couldn't be created, or a restored workload doesn't run.",
     remedy: 'Do what the message says. Another restore creates only what is still missing.',
+  },
+  'namespace.size': {
+    status: 409,
+    retryable: false,
+    cause: 'The namespace has too many objects to be restored by itself, or they are too large.',
+    remedy: 'Apply its manifests again and restore its volumes, or restore the whole cluster.',
   },
 
   // Restore drills.

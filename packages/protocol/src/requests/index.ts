@@ -96,7 +96,16 @@ const restoreVolumesRequest = defineRequest({
       endsWithSnapshot: z.literal(true).optional().describe('a plan from before 0.32.0 has no such step'),
       maxStopMinutes: z.int().optional().describe('in a move: how long a workload may be stopped'),
       objects: namespaceExportSchema()
-        .extend({ host: HostIdSchema, snapshot: SnapshotNameSchema })
+        .extend({
+          host: HostIdSchema,
+          snapshot: SnapshotNameSchema,
+          outside: z.array(z.string()).optional().describe('those outside the namespace, as KIND NAME'),
+          start: z.array(z.string()).optional().describe('the one-time tasks that run again'),
+          retained: z
+            .array(z.strictObject({ claim: z.string(), volume: z.string() }))
+            .optional()
+            .describe('the claims that get their earlier volumes back'),
+        })
         .optional()
         .describe("in a namespace's restore: the objects that `host` has read from `snapshot`"),
     }),

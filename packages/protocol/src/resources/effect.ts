@@ -45,6 +45,8 @@ export const EFFECT_HARMS = {
   restart: 'disrupts',
   /** The pods that use the claim `name` are stopped for a while. */
   'stop-application': 'disrupts',
+  /** The one-time task `name`, such as an operator's restore, runs again. */
+  'repeat-task': 'disrupts',
   'firewall-off': 'disrupts',
 
   'create-cluster': 'changes',
@@ -52,6 +54,10 @@ export const EFFECT_HARMS = {
   join: 'changes',
   address: 'changes',
   'restore-namespace': 'changes',
+  /** With a namespace, the object `name` is created outside it. It may grant rights in the whole cluster. */
+  'restore-outside': 'changes',
+  /** The deleted claim `name` gets back its retained volume `to`. */
+  'reuse-volume': 'changes',
   /** The claim `name` gets a volume, and had no data to lose. */
   'restore-volume': 'changes',
   /** After a snapshot's restore, the claim `name` gets back the volume that has its current data. */

@@ -3,6 +3,7 @@ import { PlanIdSchema, Sha256Schema, TimeSchema } from '../base/ids.ts'
 import { MessageSchema } from '../message.ts'
 import { PlannedRecoverySchema } from './cluster-recovery.ts'
 import { EffectSchema } from './effect.ts'
+import { namespaceResultSchema } from '../volumes/namespace.ts'
 
 const HostChangeSchema = z.strictObject({
   what: z.enum(['file', 'unit', 'link', 'route', 'rule', 'process', 'member', 'node']),
@@ -122,6 +123,9 @@ export const PlanSchema = z
     claimResults: PlannedRecoverySchema.shape.claims
       .optional()
       .describe('in the approved plan of a recovery: what has happened to each claim so far'),
+    restored: namespaceResultSchema()
+      .optional()
+      .describe("once the run of a namespace's restore has read its objects back. Since 0.42.0"),
   })
   .meta({ id: 'Forecast' })
 export type PlanResponse = z.infer<typeof PlanSchema>

@@ -29,6 +29,7 @@ export const STEP_CAPABILITIES: Readonly<Partial<Record<StepKind, StepCapability
   },
   'volume.backup': { optional: { eviction: Capability.smallShadowCopies } },
   'node.label': { required: { kept: Capability.keptLabels } },
+  'namespace.read': { min: Capability.currentAfterRestore },
   'volume.keep': { min: Capability.chartChanges },
 }
 

@@ -155,21 +155,20 @@ export type ClaimBinding = z.infer<ReturnType<typeof claimBindingSchema>>
 export const movePassSchema = () => z.enum(['first', 'final'])
 export type MovePass = z.infer<ReturnType<typeof movePassSchema>>
 
-type StepOfVolume = Readonly<
-  Partial<Record<'volume' | 'namespace' | 'manifest' | 'pass', string | undefined>>
->
+type StepOfVolume = Readonly<Partial<Record<'volume' | 'id' | 'manifest' | 'pass', string | undefined>>>
 
 /** The tag of the restic snapshot that carries one pass of a move. */
 export const moveTagOf = ({ volume = '', pass = '' }: StepOfVolume): string => `${volume}-${pass}`
 
 /**
  * Returns the key under which the planner learns that a step of a restore or a move is done. No host reports
- * this progress.
+ * this progress. A run keeps it when it continues with another request, so the key names something that only
+ * one request has: the new volume, or the `id` of a namespace's objects.
  */
 export const restoreProgressKeyOf = (
   kind: string,
-  { volume, namespace, manifest, pass = '' }: StepOfVolume,
-): string => `${kind} ${volume ?? namespace ?? manifest ?? ''} ${pass}`
+  { volume, id, manifest, pass = '' }: StepOfVolume,
+): string => `${kind} ${volume ?? id ?? manifest ?? ''} ${pass}`
 
 export type StepOfVolumes = StepOfVolume & { readonly bindings?: readonly StepOfVolume[] }
 
@@ -179,7 +178,7 @@ export type StepOfVolumes = StepOfVolume & { readonly bindings?: readonly StepOf
  */
 export const restoreProgressOf = (kind: string, params: StepOfVolumes): readonly string[] =>
   (params.bindings ?? [params])
-    .filter(({ volume, namespace, manifest }) => (volume ?? namespace ?? manifest) !== undefined)
+    .filter(({ volume, id, manifest }) => (volume ?? id ?? manifest) !== undefined)
     .map((one) => restoreProgressKeyOf(kind, one))
 
 export const isFileName = (name: string): boolean => /^(?!\.\.?$)[^/\0]+$/.test(name)

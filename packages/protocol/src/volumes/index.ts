@@ -28,6 +28,13 @@ export {
   type NamespaceReport,
   type NamespaceRestore,
   OBJECT_OUTCOMES,
+  isNamedOutcome,
+  MAX_NAMESPACE_BYTES,
+  MAX_NAMESPACE_OBJECTS,
+  type NamespaceResult,
+  namespaceResultSchema,
+  resumeJobCommandOf,
+  type RetainedVolume,
   type ObjectOutcome,
 } from './namespace.ts'
 export {

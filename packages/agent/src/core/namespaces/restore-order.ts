@@ -1,26 +1,67 @@
 // Nothing that can start a pod is created before the claims have their data.
-import type { StepParams } from '@drover/protocol'
 import { podSpecFor, ScalableSchema } from '../volumes/claim-workloads.ts'
-import { isClaim, type SavedObject } from './saved-object.ts'
+import {
+  API_EXTENSIONS,
+  CLUSTER_ROLE_BINDINGS,
+  CLUSTER_ROLES,
+  CRDS,
+  NAMESPACED_RIGHTS,
+} from './outside-objects.ts'
+import type { SavedObject } from './saved-object.ts'
 
 /** A token Secret is deleted unless its ServiceAccount exists. */
 const FIRST_PASS = [
   'namespaces',
+  CRDS,
+  'priorityclasses.scheduling.k8s.io',
+  'runtimeclasses.node.k8s.io',
+  'storageclasses.storage.k8s.io',
+  'persistentvolumes',
+  CLUSTER_ROLES,
+  CLUSTER_ROLE_BINDINGS,
   'serviceaccounts',
   'secrets',
   'configmaps',
-  'roles.rbac.authorization.k8s.io',
-  'rolebindings.rbac.authorization.k8s.io',
+  ...NAMESPACED_RIGHTS,
   'networkpolicies.networking.k8s.io',
   'services',
   'persistentvolumeclaims',
 ]
 const SCALABLE = ['statefulsets.apps', 'deployments.apps']
-/** These follow all other kinds, which their pods may need. A new quota refuses objects until it is counted. */
-const LAST = [...SCALABLE, 'daemonsets.apps', 'cronjobs.batch', 'jobs.batch', 'pods', 'resourcequotas']
+const OTHERS = '*'
 
-const rankOf = ({ resource: { name } }: SavedObject): number =>
-  FIRST_PASS.includes(name) ? FIRST_PASS.indexOf(name) : FIRST_PASS.length + 1 + LAST.indexOf(name)
+/**
+ * No Job runs, and an operator must find its own. Workloads follow the other kinds, which their pods may
+ * need. A new quota refuses objects until it is counted, and a webhook until its pod runs.
+ */
+const ORDER = [
+  ...FIRST_PASS,
+  'jobs.batch',
+  OTHERS,
+  ...SCALABLE,
+  'daemonsets.apps',
+  'cronjobs.batch',
+  'pods',
+  'resourcequotas',
+  ...API_EXTENSIONS,
+]
+
+/** Objects are created in the order of their resources' ranks. */
+export const rankOf = (resource: string): number =>
+  ORDER.indexOf(ORDER.includes(resource) ? resource : OTHERS)
+
+/** True if the first pass has to look at this resource's objects. */
+export const beginsInFirstPass = (resource: string): boolean =>
+  FIRST_PASS.includes(resource) || SCALABLE.includes(resource)
+
+/** The first pass also creates the workloads of the claims that have a dump, but without replicas. */
+export const roleInFirstPass = (
+  saved: SavedObject,
+  dumps: readonly string[],
+): 'created' | 'held' | 'left' => {
+  if (FIRST_PASS.includes(saved.resource.name)) return 'created'
+  return dumps.some((claim) => isWorkloadOf(saved, claim)) ? 'held' : 'left'
+}
 
 /** True for a Deployment or StatefulSet whose pods use the claim. */
 export const isWorkloadOf = ({ resource, object }: SavedObject, claim: string): boolean => {
@@ -28,17 +69,3 @@ export const isWorkloadOf = ({ resource, object }: SavedObject, claim: string): 
   const workload = { ...ScalableSchema.parse(object), kind: resource.kind }
   return podSpecFor(workload, { namespace: workload.metadata.namespace, name: claim }) !== undefined
 }
-
-/** A held workload is created without replicas, and stays unfinished. */
-export type DueObject = SavedObject & { readonly isHeld: boolean }
-
-/** Returns the objects of a pass, in the order of their creation. */
-export const objectsOfPass = (
-  all: readonly SavedObject[],
-  { pass, restored, dumps }: Pick<StepParams<'namespace.restore'>, 'pass' | 'restored' | 'dumps'>,
-): readonly DueObject[] =>
-  all
-    .filter((saved) => !isClaim(saved) || !restored.includes(saved.object.metadata.name))
-    .map((saved) => ({ ...saved, isHeld: pass === 'first' && dumps.some((one) => isWorkloadOf(saved, one)) }))
-    .filter(({ resource, isHeld }) => isHeld || FIRST_PASS.includes(resource.name) === (pass === 'first'))
-    .toSorted((a, b) => rankOf(a) - rankOf(b))

@@ -117,7 +117,7 @@ const onlyOf = (names: readonly string[]): string | undefined =>
  * volumes, this is the Node of the claim's pods. If the Node has left the cluster, its name is taken from the
  * affinity.
  */
-const nodeOf = ({ spec }: Pv, { pods, nodes }: PodsAndNodes): string | undefined => {
+export const nodeOfVolume = ({ spec }: Pv, { pods, nodes }: PodsAndNodes): string | undefined => {
   const terms = spec.nodeAffinity?.required.nodeSelectorTerms ?? []
   const selected = nodes.filter((node) => matchesTerms(terms, node)).map(({ name }) => name)
   if (selected.length > 1) return onlyOf(pods.flatMap((pod) => pod.spec.nodeName ?? []))
@@ -130,7 +130,7 @@ const nodeOf = ({ spec }: Pv, { pods, nodes }: PodsAndNodes): string | undefined
 const localFolderOf = (pv: Pv, surroundings: PodsAndNodes): NonNullable<Claim['volume']>['local'] => {
   const { local, hostPath, volumeMode } = pv.spec
   const folder = (local ?? hostPath)?.path
-  const node = folder === undefined || volumeMode === 'Block' ? undefined : nodeOf(pv, surroundings)
+  const node = folder === undefined || volumeMode === 'Block' ? undefined : nodeOfVolume(pv, surroundings)
   return node === undefined || folder === undefined
     ? null
     : { node: node.slice(0, 253), path: folder.slice(0, 4096) }

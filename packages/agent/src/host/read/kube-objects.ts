@@ -3,7 +3,7 @@
 import * as z from 'zod'
 import { parseJsonAs } from '../../core/json.ts'
 import type { HostReader } from '../host.ts'
-import { ADMIN_IDENTITY, ApiUnavailableError } from '../kube.ts'
+import { ADMIN_IDENTITY, ApiUnavailableError, MAX_RESPONSE_BYTES } from '../kube.ts'
 import type { LoopbackResponse } from '../loopback.ts'
 
 type Path = `/${string}`
@@ -54,19 +54,44 @@ export const getObject = async <T>(get: KubeGet, path: Path, schema: z.ZodType<T
 
 /** Reads all pages of a list. A `limit` in the path replaces the usual page size. */
 export const getList = async <T>(get: KubeGet, path: Path, schema: z.ZodType<T>): Promise<T[] | null> => {
-  const limit = `${path.includes('?') ? '&' : '?'}limit=${String(PAGE_SIZE)}`
-  const first: Path = /[?&]limit=/.test(path) ? path : `${path}${limit}`
   const items: T[] = []
-  for (let next = first; ;) {
-    const page = await getObject(get, next, PageSchema)
+  for await (const page of getPages(get, path, schema)) {
     if (page === null) return null
-    for (const item of page.items) {
-      const parsed = schema.safeParse(item)
-      if (!parsed.success) throw unreadableError(path)
-      items.push(parsed.data)
+    items.push(...page)
+  }
+  return items
+}
+
+/** Pages of large objects shrink to about this size. */
+const PAGE_BYTES = MAX_RESPONSE_BYTES / 2
+
+/** Reads a list one page at a time. Yields null if the list doesn't exist. */
+export async function* getPages<T>(
+  get: KubeGet,
+  path: Path,
+  schema: z.ZodType<T>,
+): AsyncGenerator<T[] | null> {
+  const limited: Path = /[?&]limit=/.test(path)
+    ? path
+    : `${path}${path.includes('?') ? '&' : '?'}limit=${String(PAGE_SIZE)}`
+  const maxLimit = Number(/[?&]limit=(\d+)/.exec(limited)?.[1])
+  const listSchema = z.array(schema)
+  for (let limit = maxLimit, position = ''; ;) {
+    const next = `${limited.replace(/(?<=[?&]limit=)\d+/, String(limit))}${position}` as Path
+    const response = await get(next)
+    if (response?.status === 404) return yield null
+    if (response?.status !== 200) throw apiError(`GET ${next}`, response)
+    if (response.isCutOff && limit > 1) {
+      limit = Math.ceil(limit / 8)
+      continue
     }
-    if (page.metadata.continue === '') return items
-    next = `${first}&continue=${encodeURIComponent(page.metadata.continue)}`
+    const page = parseJsonAs(PageSchema, response.body)
+    const items = listSchema.safeParse(page?.items).data
+    if (page === null || items === undefined) throw unreadableError(path)
+    limit = Math.max(1, Math.min(maxLimit, Math.floor((limit * PAGE_BYTES) / response.body.length)))
+    yield items
+    if (page.metadata.continue === '') return
+    position = `&continue=${encodeURIComponent(page.metadata.continue)}`
   }
 }
 

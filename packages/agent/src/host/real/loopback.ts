@@ -135,7 +135,11 @@ export const readBody = (
     const end = (): void =>
       resolve(
         response.complete || length > max
-          ? { status: response.statusCode ?? 0, body: Buffer.concat(chunks).toString('utf8').slice(0, max) }
+          ? {
+              status: response.statusCode ?? 0,
+              body: Buffer.concat(chunks).toString('utf8').slice(0, max),
+              ...(length > max && { isCutOff: true }),
+            }
           : null,
       )
     response.on('data', (chunk: Buffer) => {

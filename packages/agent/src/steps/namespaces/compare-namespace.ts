@@ -1,94 +1,221 @@
-// Compares a namespace in a snapshot with the cluster.
-import { isCreatedOutcome, type NamespaceReport, type ObjectOutcome } from '@drover/protocol/volumes'
+// Compares a namespace in a snapshot with the cluster. It reads the objects three times, and keeps none of them:
+// for their outlines, for their outcomes, and to pass on the missing ones.
+import { formatNameList } from '@drover/protocol'
+import {
+  isCreatedOutcome,
+  isNamedOutcome,
+  type NamespaceReport,
+  type ObjectOutcome,
+} from '@drover/protocol/volumes'
+import { pMapIterable } from 'p-map'
 import * as z from 'zod'
+import { PlacementNodeSchema } from '../../core/kubernetes/placement.ts'
 import { createObjectJudge, type LiveState } from '../../core/namespaces/judge-object.ts'
-import { addressesOf, toNewObject } from '../../core/namespaces/new-object.ts'
+import { CLUSTER_ROLES, CRDS, describeRights } from '../../core/namespaces/outside-objects.ts'
+import { createOwnership, outlineOf, type Ownership } from '../../core/namespaces/ownership.ts'
 import { isWorkloadOf } from '../../core/namespaces/restore-order.ts'
+import { findRetainedVolume } from '../../core/namespaces/retained-volume.ts'
 import {
   type ApiObject,
   ApiObjectSchema,
   isClaim,
+  isJob,
+  NAMESPACES,
+  objectPathOf,
   partOf,
   pathOf,
   type SavedObject,
 } from '../../core/namespaces/saved-object.ts'
+import { describeTakenAddresses } from '../../core/namespaces/service-addresses.ts'
 import { PvSchema, VOLUMES_PATH } from '../../core/volumes/claims.ts'
 import type { HostReader } from '../../host/host.ts'
-import { listObjects, readObject } from '../../host/read/kube-objects.ts'
+import { asAdmin, getPages, listObjects, readObject } from '../../host/read/kube-objects.ts'
+import type { MissingObjects } from './export-file.ts'
 import type { NamespaceContents } from './list-namespace.ts'
+import { CONCURRENT_REQUESTS, readAddresses, readLive } from './read-live.ts'
+import { isTask, taskNameOf } from '../../core/namespaces/one-time-work.ts'
 
-const MAX_NAMES = 10
+type Group = NamespaceReport['groups'][number]
 
-type Judged = SavedObject & { readonly outcome: ObjectOutcome }
+/**
+ * Returns the objects to create, and a report that has no object's contents. `start` names tasks to run
+ * again.
+ */
+export const compareNamespace = async (
+  host: HostReader,
+  namespace: string,
+  { objects, resources, unreadable }: NamespaceContents,
+  start?: readonly string[],
+): Promise<{ readonly missing: MissingObjects; readonly report: NamespaceReport }> => {
+  const outlines: SavedObject[] = []
+  /** The few objects that the report needs whole. */
+  const claims: SavedObject[] = []
+  const outside = new Map<string, SavedObject>()
+  for await (const saved of objects) {
+    outlines.push(outlineOf(saved))
+    if (isClaim(saved)) claims.push(saved)
+    if (saved.resource.isOutside && saved.resource.name !== CRDS) outside.set(pathOf(saved), saved)
+  }
+  const ownership = createOwnership(outlines)
+  const state = { ...(await readLiveState(host, namespace, outlines, ownership)), start }
+  const judge = createObjectJudge(outlines, state)
+
+  const groups = new Map<string, Group>()
+  const created = new Set<string>()
+  const started: string[] = []
+  const gettingWorkloads = new Set<SavedObject>()
+  const judgeOne = async (saved: SavedObject) => ({
+    saved,
+    outcome: judge(saved, await readLive(host, saved)),
+  })
+  for await (const { saved, outcome } of pMapIterable(objects, judgeOne, {
+    concurrency: CONCURRENT_REQUESTS,
+  })) {
+    if (outcome === null) continue
+    addToGroups(groups, saved, outcome, await noteOf(host, saved, outcome, { state, outside }))
+    if (!isCreatedOutcome(outcome)) continue
+    created.add(pathOf(saved))
+    if (isTask(saved, ownership)) started.push(taskNameOf(saved))
+    for (const claim of claims)
+      if (isWorkloadOf(saved, claim.object.metadata.name)) gettingWorkloads.add(claim)
+  }
+
+  const newVolumes = [...outside.values()].filter(
+    (saved) => saved.resource.name === 'persistentvolumes' && created.has(pathOf(saved)),
+  )
+  const claimReports = await describeClaims(host, claims, { newVolumes, gettingWorkloads })
+  const volumes = new Map(claimReports.map(({ name, retainedVolume }) => [name, retainedVolume?.name]))
+
+  async function* listMissing(): AsyncGenerator<SavedObject> {
+    for await (const saved of objects) {
+      if (!created.has(pathOf(saved))) continue
+      yield {
+        ...saved,
+        precedes: ownership.ancestorsOf(saved).flatMap(({ object }) => object.metadata.uid ?? []),
+        ...(ownership.hadReadyPod(saved) && { hadPods: true }),
+        ...(isClaim(saved) && { volume: volumes.get(saved.object.metadata.name) }),
+      }
+    }
+  }
+
+  const unread = unreadable.map((kind): Group => ({ outcome: 'unreadable', kind, count: 0, names: [] }))
+  return {
+    missing: {
+      objects: listMissing(),
+      resources: [...resources],
+      leftOut: [...groups.values()].flatMap(describeLeftOut),
+    },
+    report: { groups: [...groups.values(), ...unread], started, claims: claimReports },
+  }
+}
 
 const readLiveState = async (
   host: HostReader,
   namespace: string,
-  all: readonly SavedObject[],
+  outlines: readonly SavedObject[],
+  ownership: Ownership,
 ): Promise<LiveState> => {
-  const objects = new Map<string, ApiObject>()
-  for (const path of all.map(pathOf)) {
-    const live = await readObject(host, path, ApiObjectSchema)
-    if (live !== null) objects.set(path, live)
-  }
+  const exists = async (path: `/${string}`): Promise<boolean> =>
+    (await readObject(host, path, z.object({}))) !== null
+
   const missingApis = new Set<string>()
-  for (const [name, path] of new Map(all.map(({ resource }) => [resource.name, resource.path])))
-    if ((await readObject(host, `${path}?limit=1`, z.object({}))) === null) missingApis.add(name)
-  const services = await listObjects(host, '/api/v1/services', ApiObjectSchema)
-  // Each may have a megabyte.
-  const helm = `/api/v1/namespaces/${namespace}/secrets?labelSelector=owner%3Dhelm&limit=2` as const
-  const releases = await listObjects(host, helm, ApiObjectSchema)
-  return { objects, missingApis, addresses: new Set(services.flatMap(addressesOf)), releases }
+  for (const [name, path] of new Map(outlines.map(({ resource }) => [resource.name, resource.path])))
+    if (!(await exists(`${path}?limit=1`))) missingApis.add(name)
+  for (const crd of outlines.filter(({ resource }) => resource.name === CRDS))
+    if (!(await exists(pathOf(crd)))) missingApis.delete(crd.object.metadata.name)
+
+  const jobOwners = new Set<string>()
+  const owners = outlines.filter(isJob).flatMap((job) => ownership.ancestorsOf(job).slice(0, 1))
+  for (const path of new Set(owners.map(pathOf))) if (await exists(path)) jobOwners.add(path)
+
+  const releases: ApiObject[] = []
+  const helm = `/api/v1/namespaces/${namespace}/secrets?labelSelector=owner%3Dhelm` as const
+  for await (const page of getPages(asAdmin(host), helm, ApiObjectSchema))
+    releases.push(...(page ?? []).map((object) => outlineOf({ resource: NAMESPACES, object }).object))
+
+  return { ...(await readAddresses(host)), missingApis, jobOwners, releases }
 }
 
-/** Returns a deleted claim's volume, if it has stayed and no other claim has taken it. */
-const readRetainedVolume = async (
+/** Returns what the plan must say about an object beside its name. */
+const noteOf = async (
   host: HostReader,
-  namespace: string,
-  claim: ApiObject,
-): Promise<string | null> => {
-  const { volumeName } = partOf(claim, 'spec')
-  if (typeof volumeName !== 'string') return null
-  const volume = await readObject(host, `${VOLUMES_PATH}/${volumeName}`, PvSchema)
-  if (volume?.spec.persistentVolumeReclaimPolicy !== 'Retain') return null
-  const { name } = claim.metadata
-  const holder = volume.spec.claimRef ?? { namespace, name }
-  return holder.namespace === namespace && holder.name === name ? volume.metadata.name : null
-}
-
-const groupsOf = (judged: readonly Judged[]): NamespaceReport['groups'] =>
-  [...Map.groupBy(judged, ({ outcome }) => outcome)].flatMap(([outcome, own]) =>
-    [...Map.groupBy(own, ({ resource }) => (outcome === 'no-api' ? resource.name : resource.kind))].map(
-      ([kind, group]) => {
-        const names = group.slice(0, MAX_NAMES).map(({ object }) => object.metadata.name)
-        return { outcome, kind, count: group.length, names }
-      },
-    ),
+  saved: SavedObject,
+  outcome: ObjectOutcome,
+  { state, outside }: { readonly state: LiveState; readonly outside: ReadonlyMap<string, SavedObject> },
+): Promise<string | undefined> => {
+  if (outcome === 'new-address') return formatNameList(describeTakenAddresses(saved.object, state))
+  if (outcome !== 'outside') return undefined
+  const { kind, name } = partOf(saved.object, 'roleRef')
+  if (typeof name !== 'string') return describeRights(saved, null)
+  const roles =
+    kind === 'ClusterRole'
+      ? `/apis/${saved.resource.apiVersion}/${CLUSTER_ROLES.split('.')[0] ?? ''}`
+      : saved.resource.path.replace(/rolebindings$/, 'roles')
+  const path = objectPathOf({ ...saved.resource, path: roles as `/${string}` }, name)
+  return describeRights(
+    saved,
+    (await readObject(host, path, ApiObjectSchema)) ?? outside.get(path)?.object ?? null,
   )
+}
 
-/** Returns the objects to create, and a report that has no object's contents. */
-export const compareNamespace = async (
+const MAX_NAMES = 10
+/** For the objects that the user must decide about. */
+const MAX_NAMED = 200
+
+const addToGroups = (
+  groups: Map<string, Group>,
+  { resource, object: { metadata } }: SavedObject,
+  outcome: ObjectOutcome,
+  note: string | undefined,
+): void => {
+  const kind = outcome === 'no-api' ? resource.name : resource.kind
+  const group = groups.getOrInsert(`${outcome} ${kind}`, { outcome, kind, count: 0, names: [] })
+  group.count += 1
+  if (group.count > (isNamedOutcome(outcome) ? MAX_NAMED : MAX_NAMES)) return
+  const name =
+    resource.isOutside && metadata.namespace ? `${metadata.namespace}/${metadata.name}` : metadata.name
+  group.names.push(name)
+  if (note !== undefined) group.notes = { ...group.notes, [name]: note }
+}
+
+const LEFT_OUT: Readonly<Partial<Record<ObjectOutcome, string>>> = {
+  task: 'stayed out, so that no one-time work runs again',
+  differs: 'existed with other data, and stayed as it was',
+}
+
+const describeLeftOut = ({ outcome, kind, names }: Group): readonly string[] =>
+  outcome in LEFT_OUT ? [`${kind} ${formatNameList(names, MAX_NAMES)} ${LEFT_OUT[outcome] ?? ''}`] : []
+
+const describeClaims = async (
   host: HostReader,
-  namespace: string,
-  { objects, unreadable }: NamespaceContents,
-): Promise<{ readonly missing: readonly SavedObject[]; readonly report: NamespaceReport }> => {
-  const live = await readLiveState(host, namespace, objects)
-  const judge = createObjectJudge(objects, live)
-  const judged = objects.map((saved) => ({ ...saved, outcome: judge(saved) }))
-  const created = judged.filter(({ outcome }) => isCreatedOutcome(outcome))
-  const claims: NamespaceReport['claims'] = []
-  for (const claim of objects.filter(isClaim)) {
-    const { name, uid } = claim.object.metadata
-    const current = live.objects.get(pathOf(claim))?.metadata.uid
-    const retainedVolume = current ? null : await readRetainedVolume(host, namespace, claim.object)
-    const getsWorkload = created.some((saved) => isWorkloadOf(saved, name))
-    const identity = current === uid ? 'same' : 'other'
-    claims.push({ name, live: current ? identity : 'missing', getsWorkload, retainedVolume })
+  claims: readonly SavedObject[],
+  restore: {
+    readonly newVolumes: readonly SavedObject[]
+    readonly gettingWorkloads: ReadonlySet<SavedObject>
+  },
+): Promise<NamespaceReport['claims']> => {
+  if (claims.length === 0) return []
+  const volumes = [
+    ...(await listObjects(host, VOLUMES_PATH, PvSchema)),
+    ...restore.newVolumes.map(({ object }) => PvSchema.parse(object)),
+  ]
+  const nodes = (await listObjects(host, '/api/v1/nodes', PlacementNodeSchema)).map(
+    ({ metadata }) => metadata,
+  )
+  const reports: NamespaceReport['claims'] = []
+  for (const claim of claims) {
+    const { name, uid, deletionTimestamp } = claim.object.metadata
+    if (deletionTimestamp !== undefined) continue
+    const current = await readLive(host, claim)
+    const retained = findRetainedVolume(claim.object, volumes, nodes)
+    const isInUse = current !== null && partOf(current, 'spec')['volumeName'] === retained?.name
+    const identity = current?.metadata.uid === uid ? 'same' : 'other'
+    reports.push({
+      name,
+      live: current === null ? 'missing' : identity,
+      getsWorkload: restore.gettingWorkloads.has(claim),
+      retainedVolume: isInUse ? null : retained,
+    })
   }
-  const retainedVolumes = new Set(claims.map(({ retainedVolume }) => retainedVolume))
-  const unread = unreadable.map((kind) => ({ outcome: 'unreadable' as const, kind, count: 0, names: [] }))
-  return {
-    missing: created.map((saved) => toNewObject(saved, { ...live, retainedVolumes })),
-    report: { groups: [...groupsOf(judged), ...unread], claims },
-  }
+  return reports
 }

@@ -15,6 +15,7 @@ type Options = ConsentOptions & {
   readonly snapshot?: string
   readonly namespace?: string
   readonly latest?: boolean
+  readonly start?: string[]
   readonly without: string[]
   readonly onto?: string
   readonly withK3s?: boolean
@@ -38,6 +39,11 @@ export const restore: CliCommand = (command, io) => {
         .argParser(namespaceArgument)
         .conflicts(['without', 'onto', 'withK3s', 'confirm', 'withoutBackup', 'endHold']),
     )
+    .option(
+      '--start <kind/name>',
+      'with --namespace, run this one-time task again instead of leaving it out; repeatable',
+      (task: string, before: readonly string[] | undefined) => [...(before ?? []), task],
+    )
     .option('--snapshot <name>', 'name of the snapshot (drover get snapshots)', snapshotArgument)
     .option('--latest', 'use the newest snapshot that is graded good')
     .option(
@@ -59,15 +65,21 @@ export const restore: CliCommand = (command, io) => {
       `\nWithout --namespace, this restores the Kubernetes objects, and not the data in volumes. The servers keep the current ones as a rollback copy.\n${RESTORE_TABLE}\n\nExample: drover restore home --latest`,
     )
     .hook('preAction', () => {
-      const { snapshot, namespace, latest = false } = command.opts<Options>()
+      const { snapshot, namespace, latest = false, start } = command.opts<Options>()
+      if (start !== undefined && namespace === undefined)
+        throw new CliError(2, '--start only works with --namespace')
       if (snapshot === undefined ? !latest && namespace === undefined : latest)
         throw new CliError(2, 'which snapshot? Add --snapshot NAME or --latest', {
           remedy: `List them with drover get snapshots ${String(command.processedArgs[0])}\n\n${RESTORE_TABLE}`,
         })
     })
     .action(async (name: string, options: Options) => {
-      const { namespace, snapshot, latest } = options
-      const body = { ...(snapshot !== undefined && { snapshot }), ...(latest === true && { latest }) }
+      const { namespace, snapshot, latest, start } = options
+      const body = {
+        ...(snapshot !== undefined && { snapshot }),
+        ...(latest === true && { latest }),
+        ...(start && { start }),
+      }
       if (namespace !== undefined) return restoreNamespace(io, { name, namespace }, { ...options, body })
       const plan = await withFetchedBackup(io, name, () =>
         io.client().call('snapshot.restore', {

@@ -15,6 +15,7 @@ import type { Handlers } from '../types.ts'
 import { freezeHostReports } from '../../fleet/database-restore-hold.ts'
 import { planResponse } from './helpers/lookups.ts'
 import { endHold, requireEndOfHold } from './helpers/end-hold.ts'
+import { readNamespaceResult } from '../../clusters/namespaces/namespace-result.ts'
 
 type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'log'>
 
@@ -28,7 +29,8 @@ export const planHandlers: Handlers<'forecast'> = {
     const plan = parsePlanRow(row)
     const claimResults = plan.recovery && (await readClaimResults(context, row))
     const response = await withTextChange(context, planResponse(context, { row, plan }, run))
-    return { ...response, ...(claimResults && { claimResults }) }
+    const restored = run === null ? undefined : await readNamespaceResult(context, plan, run)
+    return { ...response, ...(claimResults && { claimResults }), ...(restored && { restored }) }
   },
 
   'forecast.list': async (context, { query, principal }) => {

@@ -1,5 +1,5 @@
 // Where a backup reads a claim's data.
-import { DroverError, type StepParams } from '@drover/protocol'
+import { type ClusterSpec, DroverError, type StepParams } from '@drover/protocol'
 import type { InspectionParams } from '@drover/protocol/inspections'
 import type { Claim, ClaimRef, PodCommand } from '@drover/protocol/volumes'
 import { type ClaimRule, parentFolderOf, storageFolderOf } from '../../core/volumes/policy.ts'
@@ -21,13 +21,15 @@ export const readClaim = async (
 ): Promise<Claim | undefined> =>
   (await inspectClaims(context, cluster, { after: '', only: { namespace, name } })).claims[0]
 
-export const folderOf = (
-  { cluster }: Pick<VolumeJob, 'cluster'>,
-  { volume }: Claim,
-): Pick<InspectionParams<'other-files'>, 'storage' | 'path'> => {
-  const path = volume?.local?.path ?? ''
-  return { storage: parentFolderOf(cluster.spec, path) ?? storageFolderOf(cluster.spec), path }
-}
+type Folder = Pick<InspectionParams<'other-files'>, 'storage' | 'path'>
+
+export const folderOf = ({ cluster }: Pick<VolumeJob, 'cluster'>, { volume }: Claim): Folder =>
+  folderAt(cluster.spec, volume?.local?.path ?? '')
+
+export const folderAt = (spec: ClusterSpec, path: string): Folder => ({
+  storage: parentFolderOf(spec, path) ?? storageFolderOf(spec),
+  path,
+})
 
 export const filesOf = (job: VolumeJob, claim: Claim): StepParams<'volume.restore-file'>['volume'] => {
   const { name: volume = '', mount } = claim.volume ?? {}

@@ -2,7 +2,15 @@
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { createMessage, DroverError, errorMessageOf, type Snapshot, STEPS } from '@drover/protocol'
+import {
+  Capability,
+  createMessage,
+  DroverError,
+  errorMessageOf,
+  formatNameList,
+  type Snapshot,
+  STEPS,
+} from '@drover/protocol'
 import type { NamespaceReport, NamespaceRestore } from '@drover/protocol/volumes'
 import { openBackup, type OpenedBackup } from '../../backups/drills/open-backup.ts'
 import { runOnBackup } from '../../backups/drills/run-on-backup.ts'
@@ -41,7 +49,13 @@ const conflict = (message: string): DroverError => new DroverError('resource.con
 
 export const requireReaders = ({ state }: Context, cluster: ClusterRow): readonly HostRow[] => {
   const online = onlineServersOf(state, cluster)
-  if (online.length > 0) return online
+  const able = online.filter(({ capability }) => capability >= Capability.currentAfterRestore)
+  if (able.length > 0) return able
+  if (online.length > 0)
+    throw new DroverError(
+      'host.old-agent',
+      `the Drover agent on ${formatNameList(online.map(({ name }) => name))} would run a restored namespace's Jobs again: run drover upgrade agents`,
+    )
   throw (
     oldServersErrorOf(state, cluster) ??
     new DroverError('host.offline', `no server of ${cluster.name} is reachable`)
@@ -101,13 +115,17 @@ const openNearest = async (job: NamespaceJob, snapshot: Snapshot, folder: string
 
 /** Returns null if the snapshot lacks the namespace. One that can't be read is never skipped. */
 const readOnAnyServer = async (job: NamespaceJob, snapshot: Snapshot, backup: OpenedBackup) => {
-  const { context, cluster, namespace, id } = job
+  const { context, cluster, namespace, id, start } = job
   const reasons: string[] = []
   for (const host of requireReaders(context, cluster)) {
     const k3s = await findDrillBinary(context, cluster, { host, snapshot })
     if (k3s === null) throw unreadable(job, snapshot, [missingBinaryReason(snapshot)])
     const why = createMessage('why.namespace.restore', { who: job.by })
-    const action = makeAction(['namespace.read', host.id], { snapshot, k3s, namespace, id }, why)
+    const action = makeAction(
+      ['namespace.read', host.id],
+      { snapshot, k3s, namespace, id, ...(start && { start }) },
+      why,
+    )
     const onOrder = (): void => job.report(`Reading snapshot ${snapshot.name} on ${host.name}`)
     const end = await runOnBackup(context, action, { ...job, backup, work: 'operation', onOrder })
     if (end === null) throw conflict(`a run has started on ${cluster.name}: try again once it has ended`)
@@ -115,6 +133,10 @@ const readOnAnyServer = async (job: NamespaceJob, snapshot: Snapshot, backup: Op
       const { report } = STEPS['namespace.read'].result.parse(end.result)
       return report && { snapshot, host, report }
     }
+    if (end.kind === 'failed' && end.code === 'namespace.size')
+      throw conflict(
+        `${end.message}. To restore its volumes: drover volume restore ${cluster.name} -n ${namespace}`,
+      )
     reasons.push(`${host.name}: ${orderFailureOf(end) ?? 'the step was withdrawn'}`)
   }
   throw unreadable(job, snapshot, reasons)

@@ -62,7 +62,8 @@ export const followUpOnRequest = async (
 }
 
 const describeVolumeOutcome = (cluster: string, params: RequestParams<'restore-volumes'>): Message => {
-  if (params.objects !== undefined) return createMessage('namespace.restored', { cluster, ...params.objects })
+  const { namespace, snapshot = '' } = params.objects ?? {}
+  if (namespace !== undefined) return createMessage('namespace.restored', { cluster, namespace, snapshot })
   return createMessage(isVolumeMove(params) ? 'volumes.moved' : 'volumes.restored', {
     cluster,
     claims: formatNameList(params.volumes.map(({ claim }) => claimNameOf(claim))),

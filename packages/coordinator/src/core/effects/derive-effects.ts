@@ -118,19 +118,23 @@ const effectsOfRequest = (
   if (kind !== 'restore-volumes') return []
   const { objects, volumes } = params
   return [
-    ...(objects === undefined
-      ? []
-      : [
-          {
-            kind: 'restore-namespace',
-            name: objects.namespace,
-            from: objects.snapshot,
-            ...dated(findSnapshot?.(objects.snapshot).at),
-          } as const,
-        ]),
+    ...(objects === undefined ? [] : effectsOfNamespace(objects, surroundings)),
     ...volumes
       .filter((item) => !isVolumeDelivered(item, input))
       .flatMap((item) => effectsOfVolume(item, input, surroundings)),
+  ]
+}
+
+const effectsOfNamespace = (
+  objects: NonNullable<RequestParams<'restore-volumes'>['objects']>,
+  { findSnapshot }: Surroundings,
+): readonly Effect[] => {
+  const { namespace, snapshot, outside = [], start = [], retained = [] } = objects
+  return [
+    { kind: 'restore-namespace', name: namespace, from: snapshot, ...dated(findSnapshot?.(snapshot).at) },
+    ...outside.map((name): Effect => ({ kind: 'restore-outside', name })),
+    ...start.map((name): Effect => ({ kind: 'repeat-task', name })),
+    ...retained.map(({ claim, volume }): Effect => ({ kind: 'reuse-volume', name: claim, to: volume })),
   ]
 }
 

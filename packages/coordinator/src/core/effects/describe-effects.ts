@@ -152,6 +152,8 @@ const describeGroup = (group: Group, { cluster, nameOf }: Naming): Message => {
       return onHosts('outline.restart')
     case 'stop-application':
       return named('outline.stop-applications')
+    case 'repeat-task':
+      return named('outline.repeat-tasks')
     case 'firewall-off':
       return onHosts('outline.firewall-off')
 
@@ -164,6 +166,10 @@ const describeGroup = (group: Group, { cluster, nameOf }: Naming): Message => {
       return onHosts('outline.address')
     case 'restore-namespace':
       return createMessage('outline.restore-namespace', { namespace: name, snapshot: `${from}${taken}` })
+    case 'restore-outside':
+      return named('outline.restore-outside')
+    case 'reuse-volume':
+      return named('outline.reuse-volumes')
     case 'restore-volume':
       return createMessage('outline.restore-volumes', {
         claims: taken === '' ? names : `${names} as${taken}`,

@@ -16,7 +16,7 @@ export const findUndeliveredEffects = (
   const members = new Map(membersOf(input).map((member) => [member.id, member]))
   const progress = input.view.facts.answered?.value
   // An evacuation and a recovery choose new hosts themselves, and have their own checks.
-  const requested = volumeRestoreRequestOf(input)?.params.volumes ?? []
+  const { volumes: requested = [], objects } = volumeRestoreRequestOf(input)?.params ?? {}
   const volumes = new Map(requested.map((item) => [claimNameOf(item.claim), item]))
 
   return effects.filter(({ kind, host, name = '', to }) => {
@@ -24,7 +24,7 @@ export const findUndeliveredEffects = (
     if (kind === 'restore-namespace')
       return !hasProgress(
         progress,
-        restoreProgressKeyOf('namespace.restore', { namespace: name, pass: 'final' }),
+        restoreProgressKeyOf('namespace.restore', { id: objects?.id, pass: 'final' }),
       )
     if (kind === 'move-volume' || kind === 'replace-volume' || kind === 'restore-volume') {
       const item = volumes.get(name)

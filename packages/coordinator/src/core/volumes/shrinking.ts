@@ -26,8 +26,11 @@ const isFarSmaller = (backup: BackupRecord, before: BackupRecord): boolean => {
   const { bytes } = backup
   if (MOSTLY_LOGS.has(backup.database) && bytes >= MIN_LOG_BYTES) return false
   if (!isComparable(backup, before)) return bytes === 0 && before.bytes > 0
-  return bytes < before.bytes / 10 || (bytes < before.bytes / 2 && before.bytes - bytes >= MIN_LOSS_BYTES)
+  return hasLostMostOf(bytes, before.bytes)
 }
+
+export const hasLostMostOf = (bytes: number, before: number): boolean =>
+  bytes < before / 10 || (bytes < before / 2 && before - bytes >= MIN_LOSS_BYTES)
 
 const lineageOf = ({ lineage = UNSTAMPED_LINEAGE }: BackupRecord): string => lineage
 

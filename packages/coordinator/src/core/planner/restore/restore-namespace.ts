@@ -25,7 +25,7 @@ export const restoreVolumesAndObjects = (
   const { namespace, id, host } = objects
   const done = input.view.facts.answered?.value
   const pass = (['first', 'final'] as const).find(
-    (one) => !hasProgress(done, restoreProgressKeyOf('namespace.restore', { namespace, pass: one })),
+    (one) => !hasProgress(done, restoreProgressKeyOf('namespace.restore', { id, pass: one })),
   )
   if (pass === undefined || (pass === 'final' && hasPendingStages(request.params, done)))
     return runVolumeSteps(input, work)
