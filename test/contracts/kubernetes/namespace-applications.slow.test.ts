@@ -9,7 +9,7 @@ import { withHostOverrides } from '../../kit/fake-host/override-host.ts'
 import { hasKubernetes } from '../../kit/kubernetes/programs.ts'
 import { until } from '../../kit/kubernetes/until.ts'
 import { jobOf, namespaceIn, objectOf, outcomesOf, serviceOf } from './namespace-site.ts'
-import { deploymentOf, podSpecOf } from './volume-site.ts'
+import { claimOf, deploymentOf, podSpecOf } from './volume-site.ts'
 
 const API = 'example.org/v1'
 const RBAC = 'rbac.authorization.k8s.io'
@@ -24,7 +24,8 @@ const crdOf = (kind: string, group = 'example.org', metadata = {}) => {
     spec: { group, scope: 'Namespaced', names: { kind, plural }, versions },
   })
 }
-const ownedBy = ({ apiVersion, kind, metadata: { name, uid } }) => ({
+type Owner = { apiVersion: string; kind: string; metadata: { name: string; uid: string } }
+const ownedBy = ({ apiVersion, kind, metadata: { name, uid } }: Owner) => ({
   ownerReferences: [{ apiVersion, kind, name, uid, controller: true }],
 })
 
@@ -51,15 +52,15 @@ describe.skipIf(!hasKubernetes("the restore of namespaces' applications"))('name
 
   const createNamespace = async (name: string) => {
     await cluster.kubectl(`create namespace ${name}`)
-    const path = (what: string, api = '/api/v1') => `${api}/namespaces/${name}/${what}`
-    await until('the default account', () => cluster.get(path('serviceaccounts/default')))
-    return { ...namespaceIn(cluster, name), path }
+    const site = namespaceIn(cluster, name)
+    await until('the default account', () => cluster.get(site.path('serviceaccounts/default')))
+    return site
   }
 
   /** Like many real ones, this operator starts nothing while its Secret belongs to nobody. */
-  const startOperator = ({ path }) =>
+  const startOperator = ({ path }: ReturnType<typeof namespaceIn>) =>
     keepDoing(async () => {
-      const store = await cluster.get(path('stores/main', `/apis/${API}`))
+      const store = await cluster.get<Owner>(path('stores/main', `/apis/${API}`))
       if (store === null) return
       const metadata = ownedBy(store)
       await cluster.send(
@@ -67,7 +68,9 @@ describe.skipIf(!hasKubernetes("the restore of namespaces' applications"))('name
         path('secrets'),
         objectOf('Secret', 'login', { metadata, stringData: { password: randomUUID() } }),
       )
-      const secret = await cluster.get(path('secrets/login'))
+      const secret = await cluster.get<{ metadata: Partial<ReturnType<typeof ownedBy>> }>(
+        path('secrets/login'),
+      )
       if (secret?.metadata.ownerReferences?.[0].uid !== store.metadata.uid) return
       await cluster.send('POST', path('jobs', '/apis/batch/v1'), jobOf('init', {}, metadata))
       await cluster.send(
@@ -118,6 +121,39 @@ describe.skipIf(!hasKubernetes("the restore of namespaces' applications"))('name
     expect((await stock.restoreHastily(10)).differences).toEqual([])
     expect(await stock.field('secret/login', '.data.password')).toBe(stock.password)
     expect(started).toEqual(['main'])
+  })
+
+  it("ties a claim that an interrupted restore has bound, and leaves an owner's other claims to it", async () => {
+    const files = await createNamespace('files')
+    await files.apply([objectOf('Store', 'main', { apiVersion: API })])
+    const metadata = ownedBy(await cluster.get<Owner>(files.path('stores/main', `/apis/${API}`)))
+    const scratch = { name: 'scratch', ephemeral: { volumeClaimTemplate: { spec: claimOf('scratch').spec } } }
+    await files.apply([
+      ...['data', 'replica'].map((name) => ({ ...claimOf(name), metadata: { name, ...metadata } })),
+      objectOf('Pod', 'web', { spec: { ...podSpecOf('web', []), volumes: [scratch] } }),
+    ])
+    await until('the claim of the pod', () => cluster.get(files.path('persistentvolumeclaims/web-scratch')))
+    const contents = await files.lose()
+    await cluster.kubectl('create namespace files')
+    const spec = {
+      ...claimOf('data').spec,
+      resources: undefined,
+      capacity: { storage: '1Gi' },
+      hostPath: { path: '/data' },
+    }
+    await files.apply([
+      objectOf('PersistentVolume', 'filled', {
+        metadata: { annotations: { 'drover.io/restore': 'complete' } },
+        spec,
+      }),
+      { ...claimOf('data'), spec: { ...claimOf('data').spec, volumeName: 'filled' } },
+    ])
+    expect((await files.plan(contents)).claims.map(({ name }) => name)).toEqual(['data', 'replica'])
+    await files.restoreHastily(10)
+    expect(await files.field('pvc/data', '.metadata.ownerReferences[0].uid')).toBe(
+      await files.field('store/main', '.metadata.uid'),
+    )
+    expect(await files.kubectl('get pvc -o name')).not.toContain('replica')
   })
 
   it('starts no Job, task or one-time pod although each request is interrupted, until the user asks', async () => {
@@ -269,7 +305,7 @@ describe.skipIf(!hasKubernetes("the restore of namespaces' applications"))('name
     await watch.kubectl('wait --for condition=Available deployment/hook')
     await watch.plan(await watch.lose())
     started = []
-    const change = (request) => {
+    const change: typeof watch.host.kube.change = (request) => {
       if (started.length > 0) return watch.host.kube.change(request)
       if (request.path.endsWith('/configmaps')) return Promise.resolve(null)
       if (request.path.endsWith('/stores'))

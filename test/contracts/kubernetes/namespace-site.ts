@@ -71,6 +71,7 @@ export const namespaceIn = (cluster: TestCluster, namespace: string) => {
       await kubectl(`patch ${pod} --subresource status -p {"status":{"phase":"${phase}"}}`)
       await kubectl(`wait --for condition=${phase === 'Failed' ? 'Failed' : 'Complete'} job/${name}`)
     },
+    path: (what: string, api = '/api/v1') => `${api}/namespaces/${namespace}/${what}`,
     lose: async (): Promise<NamespaceContents> => {
       const contents = await snapshot()
       await cluster.kubectl(`delete namespace ${namespace}`)
@@ -84,7 +85,8 @@ export const namespaceIn = (cluster: TestCluster, namespace: string) => {
     restore: async (): Promise<NamespaceResult> => {
       const paths = [`/api/v1/namespaces/${namespace}`]
       await runTwice(cluster, paths, () => run({ pass: 'first' }))
-      return (await runTwice(cluster, paths, () => run({ pass: 'final' }))).result.restored
+      const end = await runTwice(cluster, paths, () => run({ pass: 'final' }))
+      return (end as { result: { restored: NamespaceResult } }).result.restored
     },
     /** Runs both passes on a clock that is this many times faster, for a restore that has to give up waiting. */
     restoreHastily: async (speed: number): Promise<NamespaceResult> => {

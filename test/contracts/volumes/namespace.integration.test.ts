@@ -78,18 +78,25 @@ beforeEach(async () => {
   await site.apply('volumeBackups: { claims: [{ name: data, mode: dump, dump: dump, restore: load }] }')
   await site.runUntil(async () => (await site.volume()).state === 'saved')
   await addBackups({ newest: 1, middle: 7, oldest: 13 })
-  Object.assign(state, { live: null, reports: { middle: REPORT, oldest: REPORT }, unready: [] })
+  Object.assign(state, {
+    live: null,
+    reports: { middle: REPORT, oldest: REPORT },
+    unready: [],
+    retainedBytes: 100,
+  })
   enableInspections(fixture.coordinator, server().id, (topic) => {
     if (topic === 'claims') return { claims: [...site.claims.values()], hasMore: false, hasStopped: false }
     if (topic === 'claim-pods') return { groups: [] }
     if (topic === 'unready-workloads')
       return state.unready instanceof Error ? state.unready : { names: state.unready }
+    if (topic === 'volume-folders') return { missing: state.retainedBytes === 0 ? [0] : [] }
     if (topic === 'volume-size')
       return state.retainedBytes instanceof Error ? state.retainedBytes : { bytes: state.retainedBytes }
     return topic === 'namespace' ? state.live : new Error('not simulated')
   })
   server().result = ({ kind, params }) => {
-    if (kind === 'namespace.read') return { report: state.reports[params.snapshot.name] ?? null }
+    if (kind === 'namespace.read')
+      return { report: state.reports[(params as StepParams<'namespace.read'>).snapshot.name] ?? null }
     const restored = { kinds: { Secret: 1 }, differences: ['Job pay is suspended'] }
     return kind === 'namespace.restore' && params.pass === 'final' ? { restored } : undefined
   }
@@ -131,7 +138,7 @@ it('can be typed again after its run has stopped between the passes', async () =
   server().script = () => null
   expect(await drover('restore home -n shop --yes --wait')).toMatchObject({ code: 0 })
   const passes = server().ledger.flatMap(({ kind, params }) =>
-    kind === 'namespace.restore' ? params.pass : [],
+    kind === 'namespace.restore' ? (params as StepParams<'namespace.restore'>).pass : [],
   )
   expect(passes).toEqual(['first', 'first', 'final'])
 })
@@ -155,6 +162,18 @@ it.each([
   const { screen } = await drover('restore home -n shop')
   expect(screen).toContain(text)
   expect(screen.includes('restores the data of shop/data')).toBe(text.startsWith('because'))
+})
+
+it('a claim without a backup gets its retained volume, or starts empty if that has no folder', async () => {
+  const retainedVolume = { name: 'kept', createdAt: 0, folder: { node: 'node-1', path: '/a' } }
+  state.reports['newest'] = { ...COMPLETE, claims: [{ ...claimIn('cache'), retainedVolume }] }
+  expect((await drover('restore home -n shop')).screen).toContain('reuses the retained data of shop/cache')
+  state.retainedBytes = 0
+  expect((await drover('restore home -n shop --yes')).screen).toContain('shop/cache would start with no data')
+  await drover('restore home -n shop --yes --start-empty --wait')
+  expect(server().ledger.findLast(({ kind }) => kind === 'namespace.restore')?.params).toMatchObject({
+    emptied: ['cache'],
+  })
 })
 
 it('names the rights that it grants and the work that it holds, and the printed command starts a task', async () => {

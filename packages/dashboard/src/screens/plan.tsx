@@ -96,13 +96,24 @@ const Running = ({
   const isOpen = live.clusters.some(({ run }) => run?.id === id)
   const cause = isDone.current || JSON.stringify([round, isOpen && live.seq])
   const { value: run, again } = useQuery('run.read', { params: { id } }, cause)
-  const recovery = useQuery('forecast.read', plan.recovery ? { params: { id: plan.id } } : null, cause)
+  const hasResults = plan.recovery ?? plan.effects?.find(({ kind }) => kind === 'restore-namespace')
+  const { value: results } = useQuery('forecast.read', hasResults ? { params: { id: plan.id } } : null, cause)
+  const differences = results?.restored?.differences ?? []
   isDone.current = run?.state === 'done'
   const lines = useMemo(() => buildPlanStepGroups(plan, run), [plan, run])
   if (run === null) return <Loading />
   return (
     <>
-      <RunProgress run={run} outline={outline} claims={recovery.value?.claimResults ?? []} again={again} />
+      <RunProgress run={run} outline={outline} claims={results?.claimResults ?? []} again={again} />
+      {differences.length > 0 && (
+        <Section title="What differs from the snapshot">
+          <ul>
+            {differences.map((text) => (
+              <li key={text}>{text}</li>
+            ))}
+          </ul>
+        </Section>
+      )}
       <RunTimeline run={run} lines={lines} />
       {lines.length > 0 && (
         <Section title="Steps">

@@ -100,6 +100,10 @@ const restoreVolumesRequest = defineRequest({
           host: HostIdSchema,
           snapshot: SnapshotNameSchema,
           outside: z.array(z.string()).optional().describe('those outside the namespace, as KIND NAME'),
+          emptied: z
+            .array(z.string())
+            .optional()
+            .describe('the claims whose retained volume has lost its data'),
           start: z.array(z.string()).optional().describe('the one-time tasks that run again'),
           retained: z
             .array(z.strictObject({ claim: z.string(), volume: z.string() }))

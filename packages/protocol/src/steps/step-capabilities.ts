@@ -30,6 +30,7 @@ export const STEP_CAPABILITIES: Readonly<Partial<Record<StepKind, StepCapability
   'volume.backup': { optional: { eviction: Capability.smallShadowCopies } },
   'node.label': { required: { kept: Capability.keptLabels } },
   'namespace.read': { min: Capability.currentAfterRestore },
+  'namespace.restore': { required: { emptied: Capability.currentAfterRestore } },
   'volume.keep': { min: Capability.chartChanges },
 }
 

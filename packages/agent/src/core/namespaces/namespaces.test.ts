@@ -8,11 +8,11 @@ import { describeRights, referencesOf, servesNamespace } from './outside-objects
 import { outlineOf } from './ownership.ts'
 import { rankOf, roleInFirstPass } from './restore-order.ts'
 import { findRetainedVolume } from './retained-volume.ts'
-import { ApiObjectSchema, pathOf, RESTORING_ANNOTATION, type SavedObject } from './saved-object.ts'
+import { ApiObjectSchema, partOf, pathOf, RESTORING_ANNOTATION, type SavedObject } from './saved-object.ts'
 
 type Fields = Readonly<Record<string, unknown>> & { readonly metadata?: object }
 
-const KINDS = { serviceaccounts: 'ServiceAccount', 'restores.example.com': 'Restore' }
+const KINDS: Record<string, string> = { serviceaccounts: 'ServiceAccount', 'restores.example.com': 'Restore' }
 
 /** `id` is as in kubectl, such as `jobs.batch/import`, and is the UID too. */
 const saved = (id: string, { metadata, ...rest }: Fields = {}): SavedObject => {
@@ -100,6 +100,10 @@ describe('the outcome of an object', () => {
     ['task', saved('backups.example.com/a', { status: { phase: 'completed' } })],
     ['task', saved('backups.example.com/a', { status: { state: 'Failed' } })],
     ['task', saved('backups.example.com/a', { status: { completionTimestamp: '2026-01-01T00:00:00Z' } })],
+    [
+      'task',
+      saved('backups.example.com/a', { status: { phase: 'running', startedAt: '2026-01-01T00:00:00Z' } }),
+    ],
     ['created', saved('stores.example.com/a', withCondition('LastBackupSucceeded'))],
     ['created', saved('schedules.example.com/a', { status: { lastCompletionTime: '2026-01-01T00:00:00Z' } })],
     ['no-api', saved('widgets.example.com/a')],
@@ -204,7 +208,7 @@ describe('a new object', () => {
 
   it('asks a load balancer for the address that it had chosen, where that can work', () => {
     const asked = (service: SavedObject, ...taken: string[]) =>
-      renew(service, ...taken)['spec'].loadBalancerIP
+      partOf(renew(service, ...taken), 'spec')['loadBalancerIP']
     expect(asked(balanced(['192.0.2.1']))).toBe('192.0.2.1')
     expect(asked(balanced(['192.0.2.1']), '192.0.2.1')).toBeUndefined()
     expect(asked(balanced(['192.0.2.1', '2001:db8::1']))).toBeUndefined()
@@ -345,7 +349,7 @@ describe("a claim's retained volume", () => {
 
 describe('the differences of a restored object', () => {
   it('name the old and the new node port, and who has the old one', () => {
-    const spec = { ...SERVICE.object['spec'], ports: [{ nodePort: 30996 }, { nodePort: 30443 }] }
+    const spec = { ...partOf(SERVICE.object, 'spec'), ports: [{ nodePort: 30996 }, { nodePort: 30443 }] }
     expect(describeDifferences(SERVICE, saved('services/web', { spec }).object, holding(30080))).toEqual([
       'has the node port 30996 instead of 30080, which other/web has now',
     ])

@@ -22,17 +22,18 @@ export const isTask = (saved: SavedObject, ownership: Ownership): boolean => {
 export const taskNameOf = ({ resource, object }: SavedObject): string =>
   `${resource.kind}/${object.metadata.name}`
 
-const END_CONDITION = /^(?:Completed?|Succeeded|Finished|Done)$/
-const END_PHASE = /^(?:completed?|succeeded|success(?:ful)?|finished|done|(?:partially)?failed)$/i
-const END_FIELD = /^(?:completion(?:Time|Timestamp)|(?:completed|finished)(?:At|Time)?)$/
+const TASK_CONDITION = /^(?:Completed?|Succeeded|Finished|Done)$/
+const TASK_PHASE =
+  /^(?:completed?|succeeded|success(?:ful)?|finished|done|(?:partially)?failed|in-?progress)$/i
+const TASK_FIELD = /^(?:(?:start|completion)Time(?:stamp)?|(?:started|completed|finished)(?:At|Time)?)$/
 
-/** A condition counts even while it is false, because only a task has one. */
+/** A task that hasn't ended counts too: it has a time of its start, or such a condition that is still false. */
 const reportsCompletion = (object: ApiObject): boolean => {
   const status = partOf(object, 'status')
   return (
-    conditionsOf(object).some(({ type }) => END_CONDITION.test(type)) ||
-    [status['phase'], status['state']].some((value) => typeof value === 'string' && END_PHASE.test(value)) ||
-    Object.keys(status).some((field) => END_FIELD.test(field))
+    conditionsOf(object).some(({ type }) => TASK_CONDITION.test(type)) ||
+    [status['phase'], status['state']].some((value) => typeof value === 'string' && TASK_PHASE.test(value)) ||
+    Object.keys(status).some((field) => TASK_FIELD.test(field))
   )
 }
 

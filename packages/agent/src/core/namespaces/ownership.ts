@@ -106,4 +106,5 @@ export const ownerPathOf = (
 const uidOf = ({ object }: SavedObject): string | undefined => object.metadata.uid
 
 const isReady = (pod: ApiObject): boolean =>
+  pod.metadata.deletionTimestamp === undefined &&
   conditionsOf(pod).some(({ type, status }) => type === 'Ready' && status === 'True')

@@ -60,12 +60,17 @@ export const roleInFirstPass = (
   dumps: readonly string[],
 ): 'created' | 'held' | 'left' => {
   if (FIRST_PASS.includes(saved.resource.name)) return 'created'
-  return dumps.some((claim) => isWorkloadOf(saved, claim)) ? 'held' : 'left'
+  return claimsUsedBy(saved, dumps).length > 0 ? 'held' : 'left'
 }
 
-/** True for a Deployment or StatefulSet whose pods use the claim. */
-export const isWorkloadOf = ({ resource, object }: SavedObject, claim: string): boolean => {
-  if (!SCALABLE.includes(resource.name)) return false
+/** Returns those of the claims that the pods of a Deployment or StatefulSet use. */
+export const claimsUsedBy = (
+  { resource, object }: SavedObject,
+  claims: readonly string[],
+): readonly string[] => {
+  if (!SCALABLE.includes(resource.name) || claims.length === 0) return []
   const workload = { ...ScalableSchema.parse(object), kind: resource.kind }
-  return podSpecFor(workload, { namespace: workload.metadata.namespace, name: claim }) !== undefined
+  return claims.filter(
+    (name) => podSpecFor(workload, { namespace: workload.metadata.namespace, name }) !== undefined,
+  )
 }

@@ -63,6 +63,8 @@ export const SavedObjectSchema = z.object({
   hadPods: z.literal(true).optional(),
   /** For a claim, the PersistentVolume that has outlived it. */
   volume: z.string().optional(),
+  /** An earlier restore has created this claim with its data, so it only needs its owners. */
+  isBound: z.literal(true).optional(),
 })
 export type SavedObject = z.infer<typeof SavedObjectSchema>
 

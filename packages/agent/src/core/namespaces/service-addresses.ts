@@ -79,7 +79,7 @@ export const addressesOf = (service: ApiObject): Readonly<Record<string, readonl
   }
 }
 
-export const hasLoadBalancerAddress = (service: ApiObject): boolean => ingressOf(service).length > 0
+export const countLoadBalancerAddresses = (service: ApiObject): number => ingressOf(service).length
 
 export const serviceNameOf = ({ metadata: { namespace = '', name } }: ApiObject): string =>
   `${namespace}/${name}`

@@ -79,7 +79,10 @@ export async function* getPages<T>(
   for (let limit = maxLimit, position = ''; ;) {
     const next = `${limited.replace(/(?<=[?&]limit=)\d+/, String(limit))}${position}` as Path
     const response = await get(next)
-    if (response?.status === 404) return yield null
+    if (response?.status === 404) {
+      yield null
+      return
+    }
     if (response?.status !== 200) throw apiError(`GET ${next}`, response)
     if (response.isCutOff && limit > 1) {
       limit = Math.ceil(limit / 8)

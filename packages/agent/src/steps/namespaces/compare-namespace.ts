@@ -9,12 +9,11 @@ import {
 } from '@drover/protocol/volumes'
 import { pMapIterable } from 'p-map'
 import * as z from 'zod'
-import { PlacementNodeSchema } from '../../core/kubernetes/placement.ts'
 import { createObjectJudge, type LiveState } from '../../core/namespaces/judge-object.ts'
+import { isTask, taskNameOf } from '../../core/namespaces/one-time-work.ts'
 import { CLUSTER_ROLES, CRDS, describeRights } from '../../core/namespaces/outside-objects.ts'
 import { createOwnership, outlineOf, type Ownership } from '../../core/namespaces/ownership.ts'
-import { isWorkloadOf } from '../../core/namespaces/restore-order.ts'
-import { findRetainedVolume } from '../../core/namespaces/retained-volume.ts'
+import { claimsUsedBy } from '../../core/namespaces/restore-order.ts'
 import {
   type ApiObject,
   ApiObjectSchema,
@@ -27,13 +26,12 @@ import {
   type SavedObject,
 } from '../../core/namespaces/saved-object.ts'
 import { describeTakenAddresses } from '../../core/namespaces/service-addresses.ts'
-import { PvSchema, VOLUMES_PATH } from '../../core/volumes/claims.ts'
 import type { HostReader } from '../../host/host.ts'
-import { asAdmin, getPages, listObjects, readObject } from '../../host/read/kube-objects.ts'
+import { asAdmin, getPages, readObject } from '../../host/read/kube-objects.ts'
+import { compareClaims } from './compare-claims.ts'
 import type { MissingObjects } from './export-file.ts'
 import type { NamespaceContents } from './list-namespace.ts'
 import { CONCURRENT_REQUESTS, readAddresses, readLive } from './read-live.ts'
-import { isTask, taskNameOf } from '../../core/namespaces/one-time-work.ts'
 
 type Group = NamespaceReport['groups'][number]
 
@@ -60,10 +58,13 @@ export const compareNamespace = async (
   const state = { ...(await readLiveState(host, namespace, outlines, ownership)), start }
   const judge = createObjectJudge(outlines, state)
 
+  const ownClaims = claims.filter((claim) => judge(claim) !== null)
+  const claimNames = ownClaims.map(({ object }) => object.metadata.name)
+
   const groups = new Map<string, Group>()
   const created = new Set<string>()
   const started: string[] = []
-  const gettingWorkloads = new Set<SavedObject>()
+  const gettingWorkloads = new Set<string>()
   const judgeOne = async (saved: SavedObject) => ({
     saved,
     outcome: judge(saved, await readLive(host, saved)),
@@ -76,28 +77,35 @@ export const compareNamespace = async (
     if (!isCreatedOutcome(outcome)) continue
     created.add(pathOf(saved))
     if (isTask(saved, ownership)) started.push(taskNameOf(saved))
-    for (const claim of claims)
-      if (isWorkloadOf(saved, claim.object.metadata.name)) gettingWorkloads.add(claim)
+    for (const claim of claimsUsedBy(saved, claimNames)) gettingWorkloads.add(claim)
   }
 
   const newVolumes = [...outside.values()].filter(
     (saved) => saved.resource.name === 'persistentvolumes' && created.has(pathOf(saved)),
   )
-  const claimReports = await describeClaims(host, claims, { newVolumes, gettingWorkloads })
-  const volumes = new Map(claimReports.map(({ name, retainedVolume }) => [name, retainedVolume?.name]))
+  const compared = await compareClaims(host, ownClaims, newVolumes)
+  const claimsByName = new Map(compared.map((claim) => [claim.name, claim]))
 
   async function* listMissing(): AsyncGenerator<SavedObject> {
     for await (const saved of objects) {
-      if (!created.has(pathOf(saved))) continue
+      const claim = isClaim(saved) ? claimsByName.get(saved.object.metadata.name) : undefined
+      if (!created.has(pathOf(saved)) && claim?.lacksOwners !== true) continue
       yield {
         ...saved,
         precedes: ownership.ancestorsOf(saved).flatMap(({ object }) => object.metadata.uid ?? []),
         ...(ownership.hadReadyPod(saved) && { hadPods: true }),
-        ...(isClaim(saved) && { volume: volumes.get(saved.object.metadata.name) }),
+        ...(claim?.retainedVolume && { volume: claim.retainedVolume.name }),
+        ...(claim?.lacksOwners && { isBound: true }),
       }
     }
   }
 
+  const claimReports = compared.map(({ name, live, retainedVolume }) => ({
+    name,
+    live,
+    retainedVolume,
+    getsWorkload: gettingWorkloads.has(name),
+  }))
   const unread = unreadable.map((kind): Group => ({ outcome: 'unreadable', kind, count: 0, names: [] }))
   return {
     missing: {
@@ -185,37 +193,3 @@ const LEFT_OUT: Readonly<Partial<Record<ObjectOutcome, string>>> = {
 
 const describeLeftOut = ({ outcome, kind, names }: Group): readonly string[] =>
   outcome in LEFT_OUT ? [`${kind} ${formatNameList(names, MAX_NAMES)} ${LEFT_OUT[outcome] ?? ''}`] : []
-
-const describeClaims = async (
-  host: HostReader,
-  claims: readonly SavedObject[],
-  restore: {
-    readonly newVolumes: readonly SavedObject[]
-    readonly gettingWorkloads: ReadonlySet<SavedObject>
-  },
-): Promise<NamespaceReport['claims']> => {
-  if (claims.length === 0) return []
-  const volumes = [
-    ...(await listObjects(host, VOLUMES_PATH, PvSchema)),
-    ...restore.newVolumes.map(({ object }) => PvSchema.parse(object)),
-  ]
-  const nodes = (await listObjects(host, '/api/v1/nodes', PlacementNodeSchema)).map(
-    ({ metadata }) => metadata,
-  )
-  const reports: NamespaceReport['claims'] = []
-  for (const claim of claims) {
-    const { name, uid, deletionTimestamp } = claim.object.metadata
-    if (deletionTimestamp !== undefined) continue
-    const current = await readLive(host, claim)
-    const retained = findRetainedVolume(claim.object, volumes, nodes)
-    const isInUse = current !== null && partOf(current, 'spec')['volumeName'] === retained?.name
-    const identity = current?.metadata.uid === uid ? 'same' : 'other'
-    reports.push({
-      name,
-      live: current === null ? 'missing' : identity,
-      getsWorkload: restore.gettingWorkloads.has(claim),
-      retainedVolume: isInUse ? null : retained,
-    })
-  }
-  return reports
-}

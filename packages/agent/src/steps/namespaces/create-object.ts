@@ -67,7 +67,9 @@ const create = async (host: HostWriter, saved: SavedObject, body: object): Promi
 /** A retained volume binds to no new claim while it has the old one's UID. It stays reserved for that name. */
 const freeVolume = async (host: HostWriter, { object }: SavedObject, name: string): Promise<void> => {
   const path = `${VOLUMES_PATH}/${name}` as const
-  const claimRef = (await readObject(host, path, PvSchema))?.spec.claimRef
+  const volume = await readObject(host, path, PvSchema)
+  if (volume === null) throw new ApiUnavailableError(`its volume ${name} doesn't exist`)
+  const { claimRef } = volume.spec
   if (claimRef === undefined) return
   if (claimRef.namespace !== object.metadata.namespace || claimRef.name !== object.metadata.name)
     throw new ApiUnavailableError(`${claimRef.namespace}/${claimRef.name} has taken its volume ${name}`)

@@ -16,7 +16,7 @@ import {
   type SavedObject,
   titleOf,
 } from '../../core/namespaces/saved-object.ts'
-import { hasLoadBalancerAddress } from '../../core/namespaces/service-addresses.ts'
+import { countLoadBalancerAddresses } from '../../core/namespaces/service-addresses.ts'
 import { truncateText } from '../../core/text.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { skipRepeatedMessages } from '../../host/poll.ts'
@@ -53,6 +53,18 @@ export const namespaceRestoreStep: StepModule<'namespace.restore'> = {
   },
   undo: 'irreversible',
 }
+
+/** Only the coordinator can find out that a claim's retained volume has lost its data. */
+const readObjects = async (
+  host: HostReader,
+  context: Context,
+  chunk: Chunk,
+): Promise<readonly SavedObject[]> =>
+  (await readChunk(host, context, chunk)).map((saved) =>
+    context.params.emptied?.includes(saved.object.metadata.name) === true
+      ? { ...saved, volume: undefined }
+      : saved,
+  )
 
 // The first pass.
 
@@ -91,7 +103,7 @@ const readDueInFirstPass = async (
   context: Context,
   chunk: Chunk,
 ): Promise<readonly Due[]> =>
-  (beginsInFirstPass(chunk.resource) ? await readChunk(host, context, chunk) : []).flatMap((saved) => {
+  (beginsInFirstPass(chunk.resource) ? await readObjects(host, context, chunk) : []).flatMap((saved) => {
     const role =
       creatorOf(saved, context) === 'this step' ? roleInFirstPass(saved, context.params.dumps) : 'left'
     return role === 'left' ? [] : { saved, isHeld: role === 'held' }
@@ -106,7 +118,7 @@ const creatorOf = (
   { params }: Context,
 ): 'this step' | 'volume.bind' | 'its controller' => {
   if (!isClaim(saved)) return 'this step'
-  if (params.restored.includes(saved.object.metadata.name)) return 'volume.bind'
+  if (saved.isBound || params.restored.includes(saved.object.metadata.name)) return 'volume.bind'
   return saved.volume === undefined && controllerOf(saved.object) !== undefined
     ? 'its controller'
     : 'this step'
@@ -118,8 +130,12 @@ const ROUND_MS = 1000
 const MAX_WAIT_MS = 10 * MINUTE_MS
 /** Once the workloads run, a webhook's endpoints, an owner or a load balancer get this long. */
 const GRACE_MS = 30_000
-/** Some operators recognise a restore by the objects that they don't own yet, and others refuse those. */
-const ADOPTION_MS = 15_000
+/**
+ * How long an owner without a ready pod has to adopt its objects. Some operators refuse a Secret that they
+ * don't own. But CloudNativePG recognises a restore by a claim without an owner, and never starts if it is
+ * tied too early.
+ */
+const ADOPTION_MS = { claim: 2 * MINUTE_MS, other: 15_000 }
 
 /** What the rounds have achieved, by the objects' paths. */
 type Progress = {
@@ -163,8 +179,9 @@ const runFinalPass = async (host: HostWriter, context: Context, index: ExportInd
     await runRound(host, context, index, progress, false)
     if (progress.created.size > before) changedAt = elapsed()
   }
-  // While something is refused, a retry may still bring an owner.
-  if (progress.refusals.length === 0) await runRound(host, context, index, progress, true)
+  // Otherwise a retry may still bring an owner, or its operator.
+  if (progress.refusals.length === 0 && stoppedWorkloads().length === 0)
+    await runRound(host, context, index, progress, true)
 
   report('reading the objects back')
   const result = await readBack(host, context, index, progress)
@@ -198,10 +215,17 @@ const runRound = async (
   /** An owner that missed its Secret would generate another one. By the owner's old UID. */
   const awaited = new Map<string, string>()
 
-  const isSettled = (path: string, { apiVersion }: OwnerReference): boolean =>
-    !apiVersion.includes('.') ||
-    hasRunningPod(progress.pods.get(path)) ||
-    context.elapsed() - ownersSeenAt.getOrInsert(path, context.elapsed()) > ADOPTION_MS
+  const isSettledFor =
+    (saved: SavedObject) =>
+    (path: string, { apiVersion }: OwnerReference): boolean => {
+      const isCustom = apiVersion.includes('.')
+      const waitedMs = context.elapsed() - ownersSeenAt.getOrInsert(path, context.elapsed())
+      return (
+        !isCustom ||
+        hasRunningPod(progress.pods.get(path)) ||
+        waitedMs > ADOPTION_MS[isClaim(saved) ? 'claim' : 'other']
+      )
+    }
 
   const advance = async (saved: SavedObject): Promise<void> => {
     const path = pathOf(saved)
@@ -217,14 +241,19 @@ const runRound = async (
     }
     if (creator !== 'its controller') created.add(path)
     if (saved.hadPods) progress.workloads.set(path, titleOf(saved))
-    const tying = { resources, isSettled, isLastChance, isUnmarked: creator === 'volume.bind' }
+    const tying = {
+      resources,
+      isSettled: isSettledFor(saved),
+      isLastChance,
+      isUnmarked: creator === 'volume.bind',
+    }
     if (ownersOf(saved.object).length > 0 && !(await tieToOwners(host, saved, tying))) return
     if (!(await lacksItsAddress(host, saved))) complete.add(path)
   }
 
   const open: Chunk[] = []
   for (const chunk of progress.open) {
-    const objects = await readChunk(host, context, chunk)
+    const objects = await readObjects(host, context, chunk)
     if (isFirstRound) context.reportProgress(`creating ${chunk.resource}`)
     const isOpen = (saved: SavedObject): boolean => !complete.has(pathOf(saved))
     await pMap(objects.filter(isOpen), advance, { concurrency: CONCURRENT_REQUESTS })
@@ -237,9 +266,9 @@ const runRound = async (
 }
 
 const lacksItsAddress = async (host: HostReader, saved: SavedObject): Promise<boolean> => {
-  if (saved.resource.name !== 'services' || !hasLoadBalancerAddress(saved.object)) return false
-  const live = await readLive(host, saved)
-  return live !== null && !hasLoadBalancerAddress(live)
+  const before = saved.resource.name === 'services' ? countLoadBalancerAddresses(saved.object) : 0
+  const live = before > 0 ? await readLive(host, saved) : null
+  return live !== null && countLoadBalancerAddresses(live) < before
 }
 
 const MAX_DIFFERENCES = 200
@@ -264,7 +293,7 @@ const readBack = async (
     return phrases.map((phrase) => truncateText(`${titleOf(saved)} ${phrase}`, 500))
   }
   for (const chunk of chunks) {
-    const objects = (await readChunk(host, context, chunk)).filter((saved) => created.has(pathOf(saved)))
+    const objects = (await readObjects(host, context, chunk)).filter((saved) => created.has(pathOf(saved)))
     differences.push(...(await pMap(objects, compare, { concurrency: CONCURRENT_REQUESTS })).flat())
   }
   const more = differences.splice(MAX_DIFFERENCES).length

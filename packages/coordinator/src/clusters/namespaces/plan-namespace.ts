@@ -37,6 +37,9 @@ export const planNamespaceRestore = async (job: NamespaceJob): Promise<StoredPla
       ? { volumes: [], findings: [] }
       : await chooseVolumeItems({ context, cluster, claims: [...namesOf(restored)], claimsGettingWorkloads })
 
+  const emptied = verdicts
+    .filter(({ claim, obstacle }) => obstacle !== null && !namesOf(restored).includes(claim))
+    .map(({ name }) => name)
   const hasWork = volumes.length > 0 || report.groups.some(({ outcome }) => isCreatedOutcome(outcome))
   const outside = report.groups
     .filter(({ outcome }) => outcome === 'outside')
@@ -46,7 +49,7 @@ export const planNamespaceRestore = async (job: NamespaceJob): Promise<StoredPla
   return planVolumeRequest(context, cluster, {
     volumes,
     ...(hasWork && {
-      objects: { namespace, id, host: host.id, snapshot: snapshot.name, outside, start, retained },
+      objects: { namespace, id, host: host.id, snapshot: snapshot.name, outside, start, retained, emptied },
     }),
     findings: [
       ...describeObjects(job, reading),

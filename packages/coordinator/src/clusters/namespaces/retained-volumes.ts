@@ -11,6 +11,8 @@ import type { NamespaceJob } from './read-namespace.ts'
 
 /** Without an obstacle, the claim gets the volume back. */
 export type RetainedVerdict = {
+  readonly name: string
+  /** As NAMESPACE/NAME. */
   readonly claim: string
   readonly volume: string
   readonly obstacle: string | null
@@ -29,7 +31,7 @@ export const judgeRetainedVolumes = async (
       live === 'missing'
         ? await findObstacle(job, retainedVolume, backups.get(claim))
         : 'a new claim of that name exists. To use the volume, delete that claim with its workload, and restore again'
-    verdicts.push({ claim, volume: retainedVolume.name, obstacle })
+    verdicts.push({ name, claim, volume: retainedVolume.name, obstacle })
   }
   return verdicts
 }
@@ -39,17 +41,23 @@ const findObstacle = async (
   { name, createdAt, folder }: RetainedVolume,
   backup: VolumeBackup | undefined,
 ): Promise<string | null> => {
-  // Whatever the volume has is better than nothing.
-  if (backup === undefined) return null
-  if (backup.volume !== name && backup.at > createdAt)
+  if (backup !== undefined && backup.volume !== name && backup.at > createdAt)
     return `the backup is of its later volume ${backup.volume}`
   // A CSI or NFS volume can't be seen until a pod mounts it, and its storage promises to retain it.
   if (folder === null) return null
   const host =
     folder.node === null
-      ? context.state.hosts.get(backup.host)
+      ? backup && context.state.hosts.get(backup.host)
       : hostOfNode(context.state, cluster, folder.node)
-  if (host === undefined) return 'its host has left the cluster'
+  if (host === undefined) return folder.node === null ? null : 'its host has left the cluster'
+  if (backup === undefined) {
+    // Whatever the folder may have is better than nothing.
+    const { report } = await inspectServer(context, host, {
+      topic: 'volume-folders',
+      params: { paths: [folder.path] },
+    })
+    return report?.missing.length === 1 ? 'its folder is gone' : null
+  }
   const params = { ...folderAt(cluster.spec, folder.path), ...(backup.omit && { omit: backup.omit }) }
   const { report, error } = await inspectServer(context, host, { topic: 'volume-size', params })
   if (report === null) return `it can't be examined: ${error}`

@@ -49,6 +49,10 @@ export const namespaceRestoreStep = defineStep({
     namespaceExportSchema().extend({
       pass: z.enum(['first', 'final']).describe('only the final one creates what can start a pod'),
       restored: z.array(objectNameSchema()).describe('the claims that `volume.bind` creates'),
+      emptied: z
+        .array(objectNameSchema())
+        .optional()
+        .describe("the claims that start empty, because their retained volume's folder is gone"),
       dumps: z
         .array(objectNameSchema())
         .describe("the first pass creates these claims' workloads without replicas, for `volume.load`"),

@@ -22,7 +22,7 @@ export const restoreVolumesAndObjects = (
   const { objects, volumes } = request.params
   const work = requestedWorkOf(request)
   if (objects === undefined) return runVolumeSteps(input, work)
-  const { namespace, id, host } = objects
+  const { namespace, id, host, emptied = [] } = objects
   const done = input.view.facts.answered?.value
   const pass = (['first', 'final'] as const).find(
     (one) => !hasProgress(done, restoreProgressKeyOf('namespace.restore', { id, pass: one })),
@@ -32,6 +32,7 @@ export const restoreVolumesAndObjects = (
   const restored = volumes.map(({ claim }) => claim.name)
   const dumps = volumes.filter(({ load }) => load !== null).map(({ claim }) => claim.name)
   const why = createMessage('why.namespace.restore', { who: request.askedBy })
-  const action = makeAction(['namespace.restore', host], { namespace, id, pass, restored, dumps }, why)
+  const params = { namespace, id, pass, restored, dumps, ...(emptied.length > 0 && { emptied }) }
+  const action = makeAction(['namespace.restore', host], params, why)
   return decideForEachMember(input, membersOf(input), (member) => (member.id === host ? action : null))
 }
