@@ -114,6 +114,7 @@ export const RELEASE_GATE: readonly TestStage[] = [
     'test/contracts/kubernetes/addons',
     'test/contracts/kubernetes/kubeconfigs',
     'test/contracts/kubernetes/rehearsal',
+    'test/contracts/kubernetes/restored-work',
   ]),
   // Two clusters of a real k3s starve each other on two cores.
   stage((process.env['K3S_BIN'] ?? '') === '' ? 2 : 1, [

@@ -231,6 +231,7 @@ export {
 } from './resources/addon-spec.ts'
 export { textDigest } from './text/text-digest.ts'
 export {
+  CHART_LABEL,
   DRAINED_LABEL,
   MANAGED_LABELS_KEY,
   MAX_LABELS_AND_TAINTS,
@@ -451,3 +452,4 @@ export { POWERED_OFF_BOOT } from './steps/host-reboot.ts'
 export { allLabelsOf, toLabelFields } from './resources/label-spec.ts'
 export { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from './base/time-units.ts'
 export { API_PORT, LOCAL_API_URL } from './base/api-port.ts'
+export { type HeldWork, HeldWorkListSchema } from './backups/held-work.ts'

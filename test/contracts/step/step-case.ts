@@ -25,6 +25,7 @@ import {
 } from '@drover/protocol'
 import { generateEncryptionKeyPair, toBase64Url } from '@drover/protocol/node'
 import type { HostWriter } from '@drover/agent'
+import { encodeEtcd } from '../../kit/builders/datastore-file.ts'
 import { createFakeHost, fakeK3sBinary, type FakeHostOptions } from '../../kit/fake-host/fake-host.ts'
 import { setAvailableMemory } from '../../kit/fake-host/sim-drill.ts'
 import { installSimUfw } from '../../kit/fake-host/sim-ufw.ts'
@@ -61,6 +62,7 @@ const MEMBERS = { nodes: [...RULESET.nodes.slice(1), '10.0.0.13', 'fd00::13'], s
 const sha = (bytes: Uint8Array): string => createHash('sha256').update(bytes).digest('hex')
 /** The content of a pre-existing snapshot, for steps that need one. */
 const OLDER = new TextEncoder().encode('an older snapshot')
+const EMPTY_ETCD = encodeEtcd([])
 
 /** The secrets that are sent with the steps in these tests. */
 export const STEP_TEST_SECRETS = {
@@ -177,7 +179,11 @@ export const STEP_TEST_PARAMS: { readonly [K in StepKind]: StepParams<K> } = {
   'k3s.stop-pods': { cluster: CLUSTER, incarnation: 2, seed: OTHER },
   'snapshot.fetch': { snapshot: OLDER_SNAPSHOT, request: REQUEST },
   'backup.drill': DRILL_PARAMS,
-  'namespace.read': { ...STEPS['namespace.read'].example, ...DRILL_PARAMS },
+  'namespace.read': {
+    ...STEPS['namespace.read'].example,
+    ...DRILL_PARAMS,
+    snapshot: { ...DRILL_PARAMS.snapshot, name: 'empty', bytes: EMPTY_ETCD.length, sha256: sha(EMPTY_ETCD) },
+  },
   'namespace.restore': STEPS['namespace.restore'].example,
   'schedule.set': {
     cluster: CLUSTER,
@@ -300,6 +306,7 @@ export const fakeDownload = (url: string): Uint8Array | null => {
   if (url.endsWith('/v1.36.9%2Bk3s1/k3s')) return fakeK3sBinary(NEXT_VERSION)
   if (url.endsWith('/snapshots/copies/home/older/file')) return OLDER
   if (url.endsWith('/snapshots/copies/home/older/drill')) return OLDER
+  if (url.endsWith('/snapshots/copies/home/empty/drill')) return EMPTY_ETCD
   if (url.endsWith(`/artifacts/sha256/${sha(CHART)}`)) return CHART
   return url.endsWith('.tar.zst')
     ? IMAGE

@@ -26,6 +26,7 @@ import {
   type LoopbackRequest,
   readKineObjectKeys,
   readKineObjects,
+  replaceKineObjects,
   type RunResult,
   setSysctl,
   type UploadRequest,
@@ -238,6 +239,7 @@ export const createFakeHost = (options: FakeHostOptions): HostWriter => {
     },
     sqlite: {
       objects: (database, prefixes) => readKineObjects(`${root}${database}`, prefixes),
+      replaceObjects: (database, objects) => replaceKineObjects(`${root}${database}`, objects),
       objectKeys: (database) => readKineObjectKeys(root, database),
       copy: (wanted) => copyDatabase(root, wanted),
     },

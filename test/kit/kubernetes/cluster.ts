@@ -36,7 +36,8 @@ export const startCluster = async (nodes: readonly string[] = ['one', 'two']): P
   const hooks: PodHooks = {}
   const errors: unknown[] = []
   const onError = (error: unknown): void => void errors.push(error)
-  const syncPods = createKubelets({ api, machines, hooks, onError })
+  const kubelets = { api, machines, hooks, onError }
+  let syncPods = createKubelets(kubelets)
   const stopped = new AbortController()
   /** A round, or the restore of a snapshot, during which the API is away. */
   let work: Promise<unknown> = Promise.resolve()
@@ -72,7 +73,12 @@ export const startCluster = async (nodes: readonly string[] = ['one', 'two']): P
     port: plane.port,
     kubeconfig: `${plane.folder}/kubeconfig`,
     takeSnapshot: plane.takeSnapshot,
-    restoreSnapshot: (file) => inTurn(() => plane.restoreSnapshot(file)),
+    restoreSnapshot: (file) =>
+      inTurn(async () => {
+        await plane.restoreSnapshot(file)
+        // After a restore, all pods start again.
+        syncPods = createKubelets(kubelets)
+      }),
     hooks,
     addNode,
     hostOf,

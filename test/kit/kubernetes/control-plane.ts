@@ -18,7 +18,7 @@ export type ControlPlane = {
   readonly folder: string
   /** Returns the path of a new etcd snapshot. */
   readonly takeSnapshot: () => Promise<string>
-  /** Starts etcd and the API server again from a snapshot, and returns as soon as the API answers. */
+  /** Starts all programs again from a snapshot, and returns as soon as the API answers. */
   readonly restoreSnapshot: (file: string) => Promise<void>
   readonly stop: () => Promise<void>
 }
@@ -131,10 +131,12 @@ export const startControlPlane = async (): Promise<ControlPlane> => {
     rmSync(folder, { recursive: true, force: true })
   }
   const peer = `http://127.0.0.1:${String(peerPort)}`
-  const startApi = async (): Promise<void> => {
+  const startAll = async (): Promise<void> => {
     start('etcd', etcdFlags(place, peer))
     start('kube-apiserver', apiServerFlags(place))
     await untilServed('/readyz')
+    start('kube-controller-manager', controllerFlags(place))
+    start('kube-scheduler', clientFlags(place))
   }
   const etcdctl = (...args: readonly string[]) =>
     promisify(execFile)(join(dirname(pathOfProgram('etcd')), 'etcdctl'), args)
@@ -143,18 +145,15 @@ export const startControlPlane = async (): Promise<ControlPlane> => {
     return `${folder}/snapshot.db`
   }
   const restoreSnapshot = async (file: string): Promise<void> => {
-    for (const [program, child] of children)
-      if (program === 'etcd' || program === 'kube-apiserver')
-        await (child.kill('SIGKILL'), once(child, 'exit'))
+    for (const child of children.values()) await (child.kill('SIGKILL'), once(child, 'exit'))
+    children.clear()
     rmSync(`${folder}/etcd`, { recursive: true })
     const member = [`--initial-cluster=default=${peer}`, `--initial-advertise-peer-urls=${peer}`]
     await etcdctl('snapshot', 'restore', file, `--data-dir=${folder}/etcd`, ...member)
-    await startApi()
+    await startAll()
   }
   try {
-    await startApi()
-    start('kube-controller-manager', controllerFlags(place))
-    start('kube-scheduler', clientFlags(place))
+    await startAll()
     await untilServed('/api/v1/namespaces/default/serviceaccounts/default')
   } catch (error) {
     await stop()

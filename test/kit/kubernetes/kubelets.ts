@@ -104,7 +104,8 @@ export const createKubelets = ({ api, machines, hooks, onError }: KubeletOptions
     const machine = machines.get(pod.spec.nodeName ?? '')
     if (machine?.isOn !== true || stopping.has(uid)) return
     if (deletionTimestamp !== undefined) return void stop(pod).catch(onError)
-    const folders = started.has(uid) ? null : await mountVolumes(api, pod, machine.root)
+    const hasEnded = ['Succeeded', 'Failed'].includes(pod.status.phase)
+    const folders = started.has(uid) || hasEnded ? null : await mountVolumes(api, pod, machine.root)
     if (folders !== null) void start(pod, folders).catch(onError)
   }
   return async () => {

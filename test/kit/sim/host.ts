@@ -187,6 +187,7 @@ export const createSimHost = ({ state: sim, machine, caller }: SimHost): HostWri
     },
     sqlite: {
       objects: async () => [],
+      replaceObjects: () => Promise.reject(new Error('a simulated datastore has no objects')),
       objectKeys: async (path) => keysIn(sim, readDiskText(disk, path)),
       copy: (wanted) => copyDatabase(sim, disk, wanted),
     },

@@ -11,8 +11,17 @@ export const decodeVarint = (
   }
 }
 
-/** `value` is the field's number, or the length of its `data`. */
-export type ProtobufField = { readonly id: number; readonly value: number; readonly data: Uint8Array }
+export const encodeVarint = (value: number): readonly number[] =>
+  value < 0x80 ? [value] : [0x80 + (value % 0x80), ...encodeVarint(Math.floor(value / 0x80))]
+
+export type ProtobufField = {
+  readonly id: number
+  /** The field's number, or the length of its `data`. */
+  readonly value: number
+  readonly data: Uint8Array
+  /** The complete field, from its tag on. */
+  readonly bytes: Uint8Array
+}
 
 /** Decodes a message's first fields. It must have only variable-length integers and length-delimited fields. */
 export const decodeProtobuf = (bytes: Uint8Array, maxFields = Infinity): readonly ProtobufField[] => {
@@ -21,8 +30,10 @@ export const decodeProtobuf = (bytes: Uint8Array, maxFields = Infinity): readonl
   while (at < bytes.length && fields.length < maxFields) {
     const key = decodeVarint(bytes, at)
     const { value, end } = decodeVarint(bytes, key.end)
-    at = key.value % 8 === 2 ? end + value : end
-    fields.push({ id: Math.floor(key.value / 8), value, data: bytes.subarray(end, at) })
+    const next = key.value % 8 === 2 ? end + value : end
+    const id = Math.floor(key.value / 8)
+    fields.push({ id, value, data: bytes.subarray(end, next), bytes: bytes.subarray(at, next) })
+    at = next
   }
   return fields
 }

@@ -1,5 +1,5 @@
 import type { StoredObject } from '../core/snapshots/stored-objects.ts'
-import type { HostSubsystem } from './subsystem.ts'
+import { type HostSubsystem, targetFromFirstArg } from './subsystem.ts'
 import type { AbsolutePath } from './path.ts'
 
 /**
@@ -30,7 +30,12 @@ export type SqliteWriter = SqliteReader & {
    * Resolves with the result of the count query. Throws DroverError snapshot.damaged.
    */
   readonly copy: (copy: DatabaseCopyRequest) => Promise<number>
+  /** Overwrites these revisions' values in an idle kine database, all or none. */
+  readonly replaceObjects: (database: AbsolutePath, objects: readonly StoredObject[]) => Promise<void>
 }
 
 /** The mutating methods of `host.sqlite`. */
-export const SQLITE_MUTATIONS: HostSubsystem<SqliteReader, SqliteWriter> = { copy: ({ to }) => to }
+export const SQLITE_MUTATIONS: HostSubsystem<SqliteReader, SqliteWriter> = {
+  copy: ({ to }) => to,
+  replaceObjects: targetFromFirstArg,
+}

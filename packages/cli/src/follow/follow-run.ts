@@ -122,9 +122,9 @@ export const followRun = async (
     last = { run, at: io.now() }
     screen.show(run)
     printResult(io, { plan, run })
-    if (!isRunActive(run)) return throwUnlessDone(run)
+    if (!isRunActive(run)) return throwUnlessDone(printNotes(io, run))
     onProgress?.(run)
-    if ((await isEnough?.(run)) === true) return run
+    if ((await isEnough?.(run)) === true) return printNotes(io, run)
     await runProbes(run).catch((error: unknown) =>
       screen.showError(`couldn't report which ports this command reached: ${sanitizeLine(String(error))}\n`),
     )
@@ -150,6 +150,13 @@ export const followRun = async (
   if (awaitsReadiness) await awaitReadiness(io, plan.cluster)
   const lines = runResultLines(run, plan, awaitsReadiness)
   io.out(sanitizeText(`${(io.hasMoreToDo === true ? lines.slice(0, -1) : lines).join('\n')}\n`))
+  return run
+}
+
+/** Prints what the run's steps leave to the user, however the run has ended. */
+const printNotes = (io: Io, run: RunResponse): RunResponse => {
+  for (const note of run.orders.flatMap(({ notes = [] }) => notes))
+    io.out(`${sanitizeLine(formatMessage(note))}\n`)
   return run
 }
 

@@ -53,3 +53,13 @@ test("a run's end names the next command, unless the command that follows it has
   expect(await outputOf(false)).toMatch(/Done: .*\nNext: drover .*\n$/)
   expect(await outputOf(true)).toMatch(/Done: .*\n$/)
 })
+
+test.each(['done', 'asking'])("a run that ends as %s prints its steps' notes", async (state) => {
+  const notes = [{ code: 'restore.held.job', args: { work: 'shop/pay', command: 'kubectl' } }]
+  const orders = FINISHED_RUN.orders.slice(0, 1).map((order) => ({ ...order, notes }))
+  const io = createFakeIo({
+    answers: { [`GET /api/v1/runs/${SAMPLE_RUN.id}`]: { ...FINISHED_RUN, state, orders } },
+  })
+  await followRun(io, { id: SAMPLE_RUN.id, plan: SAMPLE_PLAN }).catch(() => undefined)
+  expect(io.said.out).toMatch(/^Job shop\/pay .*: kubectl$/m)
+})

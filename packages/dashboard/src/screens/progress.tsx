@@ -60,6 +60,7 @@ const summarizeFinishedRun = ({ run, outline, claims }: Props): ProgressSummary 
     `Completed the plan that ${describePlanActions(outline)}.`,
     `${took} ${outcome}.`,
     ...left,
+    ...run.orders.flatMap(({ notes = [] }) => notes.map((note) => formatMessage(note))),
   ]
 }
 

@@ -26,6 +26,8 @@ export const Capability = {
   chartChanges: 33,
   /** From level 33 (0.42.0), it carries a Node's labels and taints over a change of role. */
   keptLabels: 33,
+  /** From level 33 (0.42.0), a snapshot's restore starts none of its one-time work. */
+  heldWork: 33,
 } as const
 
 /** The capability level of this build's Drover agent. */

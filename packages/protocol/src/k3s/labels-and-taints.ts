@@ -34,3 +34,6 @@ export const parseLabelOrTaint = (text: string): LabelOrTaint => {
 
 /** Marks a Node that Drover cordoned for an upgrade, so that Drover knows to uncordon it later. */
 export const DRAINED_LABEL = 'drover/drained'
+
+/** The Jobs with which k3s runs Helm have this label, and so do their pods. */
+export const CHART_LABEL = 'helmcharts.helm.cattle.io/chart'

@@ -29,6 +29,12 @@ const OrderResponseSchema = z.strictObject({
   evidence: z
     .string()
     .describe('for a failed step: what was run and its output, without secrets; otherwise empty'),
+  notes: z
+    .array(MessageSchema)
+    .optional()
+    .describe(
+      'for a step that is done: what it leaves to the user, such as a Job that a restore has suspended',
+    ),
   createdAt: TimeSchema,
   endedAt: TimeSchema.nullable(),
 })

@@ -40,7 +40,7 @@ const LONGHORN_NAMESPACE = 'longhorn-system'
 const servesVolumes = ({ namespace, pod }: Container): boolean =>
   namespace === LONGHORN_NAMESPACE && /^(?:instance|share)-manager-/.test(pod)
 
-const isInfrastructure = ({ namespace }: Container): boolean =>
+export const isInfrastructure = ({ namespace }: Pick<Container, 'namespace'>): boolean =>
   namespace === 'kube-system' || namespace === LONGHORN_NAMESPACE
 
 /**

@@ -1,4 +1,4 @@
-import { K3S_LAYOUT } from '@drover/protocol'
+import { CHART_LABEL, K3S_LAYOUT } from '@drover/protocol'
 import { isPodRunning } from '../../core/kubernetes/pod-start.ts'
 import { absolutePath } from '../../host/path.ts'
 import {
@@ -53,7 +53,6 @@ const STAGE_LIMITS_MS: Readonly<Record<Stage['kind'], number>> = {
  */
 const FIRST_PULL_MS = 3_000_000
 
-const CHART_LABEL = 'helmcharts.helm.cattle.io/chart'
 const TRAEFIK_SERVICELB =
   'svccontroller.k3s.cattle.io/svcname=traefik,svccontroller.k3s.cattle.io/svcnamespace=kube-system'
 

@@ -14,7 +14,7 @@ import type { LoopbackClient, LoopbackRequest } from '../loopback.ts'
 import { absolutePath } from '../path.ts'
 import { createWhich } from '../tools.ts'
 import { createUnitActions } from '../units.ts'
-import { readKineObjects } from './read-kine-objects.ts'
+import { readKineObjects, replaceKineObjects } from './kine-objects.ts'
 import { copyDatabase, readKineObjectKeys } from './copy-database.ts'
 import { saveEtcdSnapshot } from './save-etcd-snapshot.ts'
 import { downloadFile } from './download.ts'
@@ -85,6 +85,7 @@ export const createRealHost = (
     },
     sqlite: {
       objects: readKineObjects,
+      replaceObjects: replaceKineObjects,
       objectKeys: (database) => readKineObjectKeys('', database),
       copy: (wanted) => copyDatabase('', wanted),
     },

@@ -10,6 +10,7 @@ import { matchClaim, matchClaimOrEarlier } from '../preconditions/claim.ts'
 import { restoreRollbackCopy } from '../restore/bootstrap-files.ts'
 import { hasClusterResetUnit, removeClusterResetUnits, resetCluster } from '../restore/cluster-reset.ts'
 import { hideEarlierFolders, uncoverFolders } from '../restore/hide-folders.ts'
+import { holdRestoredWork, readHeldWork } from '../restore/hold-work.ts'
 import { checkRestoreFromLog, restoreFromLog } from '../restore/restore-from-log.ts'
 import {
   applyServerUndoState,
@@ -34,8 +35,6 @@ import {
 type Context = StepContext<'k3s.restore'>
 
 const UNIT = k3sUnitOf('server')
-
-const mayEdit = ({ params }: Context): boolean => params.revokedUsers !== undefined
 
 /** The directory that keeps the data from before the restore. */
 const rollbackDirOf = ({ params }: Context): AbsolutePath => rollbackCopyPath(params.incarnation)
@@ -124,7 +123,8 @@ const checkPreconditions = async (host: HostReader, context: Context): Promise<B
   if (fault !== null || (await isBegun(host, context))) return fault
   const space = describeSpaceShortage(K3S_SERVER_FOLDER, {
     free: await host.files.freeBytes(DATASTORE_PATHS.folder),
-    need: bytesToRestore(snapshot) + (mayEdit(context) && snapshot.datastore === 'etcd' ? snapshot.bytes : 0),
+    // etcd's file is edited by writing it again.
+    need: bytesToRestore(snapshot) + (snapshot.datastore === 'etcd' ? snapshot.bytes : 0),
   })
   return space === null ? null : blocked('step.space', space)
 }
@@ -176,6 +176,7 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
     await host.files.removeTree(restoreStagingDir(context))
     if (context.params.stopsPods === true) {
       await recordSnapshotWorkloads(host, context.params)
+      await holdRestoredWork(host, context.params)
       await stopContainers(host, context)
     }
     if (context.params.hides !== undefined) await hideEarlierFolders(host, context.params.hides)
@@ -196,10 +197,16 @@ const verify: StepModule<'k3s.restore'>['verify'] = async (host, context) => {
     params.datastore === 'sqlite' &&
     isUnitStopped(await host.units.state(UNIT)) &&
     (await isRestoredDbUntouched(host))
-  if (isUnused && !mayEdit(context) && (await host.files.sha256(DATASTORE_PATHS.sqlite)) !== params.sha256)
+  const { held, isEdited } = await readHeldWork(host, params)
+  const mayDiffer = isEdited || params.revokedUsers !== undefined
+  if (isUnused && !mayDiffer && (await host.files.sha256(DATASTORE_PATHS.sqlite)) !== params.sha256)
     throw new DroverError('snapshot.damaged', `${DATASTORE_PATHS.sqlite} isn't the snapshot`)
   const snapshot = params.snapshot === undefined ? null : await readSnapshot(host, params.snapshot)
-  return { objects: snapshot?.objects ?? 0, aside: rollbackDirOf(context) }
+  return {
+    objects: snapshot?.objects ?? 0,
+    aside: rollbackDirOf(context),
+    ...(params.snapshot !== undefined && params.stopsPods === true && { held }),
+  }
 }
 
 const rollBackData = async (host: HostWriter, context: Context, hadData: boolean): Promise<void> => {

@@ -2,6 +2,8 @@ import { k3sUnitOf } from '@drover/protocol'
 import * as z from 'zod'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { HOST_PATHS, readK3sStartRecord } from '../../host/read/k3s-markers.ts'
+import { isUnitStopped } from '../../host/units.ts'
+import { holdWorkBeforeFirstStart } from '../restore/hold-work.ts'
 import { checkK3sStart } from '../start/check.ts'
 import { syncMemoryProtection } from '../start/memory-protection.ts'
 import { syncShutdownDelay } from '../start/shutdown-delay.ts'
@@ -67,7 +69,9 @@ const apply = async (host: HostWriter, context: Context): Promise<{ seconds: num
   const { role, ca, certificates } = context.params
   if (ca !== undefined) await pinTokens(host, role, ca)
   if (await wasFirstStartResetInterrupted(host, context)) await resetFirstStart(host, context)
-  if (!(await host.units.state(k3sUnitOf(role))).enabled) await host.units.enable(k3sUnitOf(role))
+  const unit = await host.units.state(k3sUnitOf(role))
+  if (isUnitStopped(unit)) await holdWorkBeforeFirstStart(host)
+  if (!unit.enabled) await host.units.enable(k3sUnitOf(role))
   const isOtherFlannel = await mayChangeFlannelBackend(host, context.params)
   if (await needsCertificateRenewal(host, certificates))
     await renewCertificates(host, role, context.reportProgress)

@@ -1,9 +1,7 @@
-import { mkdirSync, writeFileSync } from 'node:fs'
-import { dirname } from 'node:path'
-import { DatabaseSync } from 'node:sqlite'
 import type { Datastore } from '@drover/protocol'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { fakeHostAt, STEP_TEST_PARAMS } from '@drover/test/contracts/step/step-case.ts'
+import { field, storedValue, type Write, writeDatastore } from '@drover/test/kit/builders/datastore-file.ts'
 import { expect, it } from 'vitest'
 import { readSnapshotWorkloads } from '../../host/read/snapshot-workloads.ts'
 import { snapshotFile } from '../../host/read/snapshots.ts'
@@ -11,19 +9,7 @@ import { recordSnapshotWorkloads } from './record-workloads.ts'
 
 const fresh = createPreparedHostFactory()
 
-const varint = (value: number): number[] =>
-  value < 128 ? [value] : [(value % 128) + 128, ...varint(value >> 7)]
-const integer = (id: number, value: number): Buffer => Buffer.from([id << 3, ...varint(value)])
-const bytes = (id: number, data: Buffer): Buffer =>
-  Buffer.from([(id << 3) + 2, ...varint(data.length), ...data])
-const withStatus = (field: number, ready: number): Buffer =>
-  Buffer.concat([
-    Buffer.from('k8s\0'),
-    bytes(1, Buffer.from('type')),
-    bytes(2, bytes(3, integer(field, ready))),
-  ])
-
-type Write = readonly [key: string, revision: number, value: Buffer]
+const withStatus = (id: number, ready: number): Buffer => storedValue(field(3, field(id, ready)))
 
 const LONG_NAME = 'db'.repeat(60)
 const WRITES: readonly Write[] = [
@@ -33,32 +19,11 @@ const WRITES: readonly Write[] = [
   ['/registry/deployments/shop/broken', 310, withStatus(7, 0)],
   [`/registry/statefulsets/shop/${LONG_NAME}`, 320, withStatus(3, 1)],
   ['/registry/daemonsets/kube-system/lb', 330, withStatus(4, 3)],
+  ['/registry/deployments/shop/deleted', 220, withStatus(7, 1)],
+  ['/registry/deployments/shop/deleted', 230],
   ['/registry/pods/shop/web-1', 340, withStatus(1, 1)],
   ['/registry/events/shop/a', 350, Buffer.from('about /registry/deployments/shop/other')],
 ]
-
-const SAVE: Readonly<Record<Datastore, (path: string, writes: readonly Write[]) => void>> = {
-  etcd: (path, writes) =>
-    writeFileSync(
-      path,
-      Buffer.concat(
-        writes.flatMap(([key, revision, value]) => [
-          Buffer.alloc(17),
-          bytes(1, Buffer.from(key)),
-          integer(2, 1),
-          integer(3, revision),
-          integer(4, 1),
-          bytes(5, value),
-        ]),
-      ),
-    ),
-  sqlite: (path, writes) => {
-    const database = new DatabaseSync(path)
-    database.exec('CREATE TABLE kine (name TEXT, id INTEGER, value BLOB, deleted INTEGER)')
-    for (const write of writes) database.prepare('INSERT INTO kine VALUES (?, ?, ?, 0)').run(...write)
-    database.close()
-  },
-}
 
 const record = async (
   root: string,
@@ -66,8 +31,7 @@ const record = async (
   writes = WRITES,
 ) => {
   const path = `${root}${snapshotFile({ name: params.snapshot, datastore: params.datastore })}`
-  mkdirSync(dirname(path), { recursive: true })
-  SAVE[params.datastore](path, writes)
+  writeDatastore(params.datastore, path, writes)
   await recordSnapshotWorkloads(fakeHostAt(root), { ...STEP_TEST_PARAMS['k3s.restore'], ...params })
   return readSnapshotWorkloads(fakeHostAt(root))
 }
@@ -87,6 +51,7 @@ it.each(['etcd', 'sqlite'] as const)(
       incarnation: 2,
       revision: 340,
       ready: READY,
+      held: { named: [], more: 0 },
     }),
 )
 
@@ -100,5 +65,6 @@ it("the snapshot that follows a restore has that restore's ready workloads, alth
     incarnation: 3,
     revision: 400,
     ready: READY,
+    held: { named: [], more: 0 },
   })
 })

@@ -24,9 +24,9 @@ const readInherited = async (
 }
 
 /**
- * Records which workloads were ready in the snapshot, so that the run can wait for them. The API can't say
- * that later, because k3s overwrites their status as it starts. A snapshot that can't be read for this is
- * still restored, and the run then says that it hasn't waited.
+ * Records which workloads were ready in the snapshot, so that the run can wait for them, and its one-time
+ * work. The API can't say that later, because k3s overwrites their status as it starts. A snapshot that can't
+ * be read for this is still restored, and the run then says so.
  */
 export const recordSnapshotWorkloads = async (host: HostWriter, params: Params): Promise<void> => {
   if ((await readSnapshotWorkloads(host))?.incarnation === params.incarnation) return
@@ -36,14 +36,21 @@ export const recordSnapshotWorkloads = async (host: HostWriter, params: Params):
   const file = { datastore, path: snapshotFile({ name, datastore }) }
   const objects = await readStoredObjects(host, file, WORKLOAD_PREFIXES).catch(() => null)
   if (objects === null) return
-  const { revision, ready } = summarizeWorkloads(objects)
-  const record = {
+  const summary = summarizeWorkloads(objects)
+  await writeSnapshotWorkloads(host, {
+    ...summary,
     incarnation: params.incarnation,
-    revision,
-    ready: { ...ready, ...(await readInherited(host, params)) },
-  }
-  await host.files.write(HOST_PATHS.restoredWorkloads, `${JSON.stringify(record)}\n`, 0o644)
+    ready: { ...summary.ready, ...(await readInherited(host, params)) },
+  })
 }
+
+export const writeSnapshotWorkloads = (host: HostWriter, record: SnapshotWorkloads): Promise<void> =>
+  host.files.write(
+    HOST_PATHS.restoredWorkloads,
+    `${JSON.stringify(record)}
+`,
+    0o644,
+  )
 
 /** Removes the record of a restore that is rolled back. */
 export const forgetSnapshotWorkloads = async (host: HostWriter, { incarnation }: Params): Promise<void> => {

@@ -10,6 +10,7 @@ import { hostNameOf } from '../../fleet/state/host-name.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { stepParamsOf } from '../../fleet/state/orders.ts'
 import { describeStep } from '../../core/planner/step-of.ts'
+import { describeHeldWork } from '../../core/run/held-work.ts'
 
 type Steps = RunResponse['orders']
 
@@ -66,6 +67,7 @@ const orderView = (fleet: FleetState, run: RunRow, order: OrderSummary): OrderRe
   const { state } = order
   const host = hostNameOf(fleet, order.host)
   const code = state.kind === 'failed' || state.kind === 'refused' ? state.code : null
+  const notes = describeHeldWork(order)
   return {
     id: order.id,
     kind: order.kind,
@@ -77,6 +79,7 @@ const orderView = (fleet: FleetState, run: RunRow, order: OrderSummary): OrderRe
     code,
     remedy: code === null ? null : remedyOf(code, run, host),
     evidence: state.kind === 'failed' ? state.evidence : '',
+    ...(notes.length > 0 && { notes: [...notes] }),
     createdAt: order.createdAt,
     endedAt: order.endedAt,
   }

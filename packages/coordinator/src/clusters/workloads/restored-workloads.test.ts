@@ -4,6 +4,7 @@ import { enableInspections } from '@drover/test/kit/coordinator/inspecting-host.
 import { maintenanceSiteOf } from '@drover/test/kit/coordinator/maintenance-site.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, describe, expect, it } from 'vitest'
+import { runView } from '../../api/views/run.ts'
 import { readEvents } from '../../store/events.ts'
 import { readWorkloads } from './read-workloads.ts'
 
@@ -33,8 +34,19 @@ describe('a restore whose steps are done', () => {
     enableInspections(fixture.coordinator, server.id, (topic) =>
       topic === 'restored-workloads' ? report : new Error('not needed'),
     )
+    const held = { named: [{ kind: 'Job', namespace: 'shop', name: 'pay' }], more: 0 }
+    server.result = ({ kind }) => (kind === 'k3s.restore' ? { objects: 1, aside: '', held } : undefined)
     await site.drover('restore home --snapshot first --confirm home')
     await pass(12)
+  })
+
+  it('the run and the events name a Job that the restore has suspended', async () => {
+    const { context } = fixture.coordinator
+    const note = { code: 'restore.held.job', args: { work: 'shop/pay' } }
+    const { orders } = await runView(context, context.state.runs.get('home'))
+    expect(orders.flatMap(({ notes = [] }) => notes)).toMatchObject([note])
+    const events = await readEvents(context.db, 0, 200)
+    expect(events.filter(({ said }) => said.code === note.code)).toMatchObject([{ said: note }])
   })
 
   it('a restore is done only once its workloads are back', async () => {

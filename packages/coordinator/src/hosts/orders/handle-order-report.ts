@@ -32,6 +32,7 @@ import { recordScheduledJob } from '../sessions/record-scheduled-job.ts'
 import { findOrder } from './await-order.ts'
 import { uploadErrorsOf, uploadRefusalsOf } from './snapshot-uploads.ts'
 import { stepParamsOf } from '../../fleet/state/orders.ts'
+import { describeHeldWork } from '../../core/run/held-work.ts'
 
 /** Whether a host is online and last reported a healthy, voting etcd member. */
 const canTakeSnapshot = ({ hosts, live }: FleetState, host: HostId): boolean => {
@@ -98,7 +99,7 @@ export const commitOrderResult = async (context: Deps, order: OrderRow): Promise
     orders: [order],
     runs: stored,
     requests: [retry, answered].filter((request) => request !== null),
-    events: [message, ...named.messages]
+    events: [message, ...named.messages, ...describeHeldWork(order)]
       .filter(() => !isRoutineSuccess(order))
       .map((one) => ({
         at: context.now(),

@@ -78,6 +78,26 @@ export const RESTORE_MESSAGES = {
   'restore.workloads-unknown':
     "the restore hasn't waited for the workloads, because their state in the snapshot can't be read; check them with kubectl get pods -A",
 
+  // The one-time work of a restored cluster.
+  'finding.restore-holds': {
+    text: "work that may have run since the snapshot doesn't start again: unfinished Jobs come back suspended, unfinished pods that run once as failed, and CronJobs wait for their next run. The run names each one, with the command that starts it",
+    fix: NO_ACTION,
+  },
+  'finding.restore-repeats': {
+    text: "the snapshot's unfinished Jobs will run again, and its CronJobs may repeat a run, because the Drover agent on {host} is too old to hold them",
+    fix: 'to prevent that, first run drover upgrade agents',
+  },
+  'restore.held.job':
+    'Job {work} is suspended, because it may have run since the snapshot. To run it: {command}',
+  'restore.held.pod':
+    'Pod {work} is marked as failed, because it may have run since the snapshot. To run it: {command}',
+  'restore.held.cron-job':
+    "CronJob {work} keeps its schedule, but doesn't make up a run that was due since the snapshot. To run it now: {command}",
+  'restore.held.more':
+    'More Jobs, pods and CronJobs are held in the same way ({count}). To list them: kubectl get jobs,pods,cronjobs -A',
+  'restore.held.unknown':
+    "Jobs and CronJobs may repeat work that they have done since the snapshot, because Drover can't read them in it. To check them: kubectl get jobs -A",
+
   // Which snapshot a restore uses.
   'finding.restore-age': {
     text: 'snapshot {snapshot} is {age} old (taken {taken}); the cluster loses all later writes',

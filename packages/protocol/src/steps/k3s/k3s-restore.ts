@@ -2,6 +2,7 @@ import * as z from 'zod'
 import { ClusterNameSchema, HostIdSchema, RequestIdSchema, Sha256Schema } from '../../base/ids.ts'
 import { DROVER_LAYOUT, K3S_LAYOUT } from '../../k3s/paths.ts'
 import { createMessage } from '../../messages/format-message.ts'
+import { HeldWorkListSchema } from '../../backups/held-work.ts'
 import { SnapshotNameSchema } from '../../backups/snapshot.ts'
 import { defineStep } from '../define-step.ts'
 import { predictDriftRepaired } from '../../facts/drift.ts'
@@ -35,7 +36,7 @@ export const k3sRestoreStep = defineStep({
         .literal(true)
         .optional()
         .describe(
-          "once the snapshot is in place, stop the host's containers, and record which workloads were ready in it",
+          "once the snapshot is in place, stop the host's containers, hold the snapshot's one-time work, and record which workloads were ready in it",
         ),
       hides: z
         .strictObject({
@@ -55,6 +56,9 @@ export const k3sRestoreStep = defineStep({
     z.strictObject({
       objects: z.int().min(0),
       aside: z.string().describe('where the old data was set aside'),
+      held: HeldWorkListSchema.nullable()
+        .optional()
+        .describe("the snapshot's one-time work, which doesn't start; null: it couldn't be read"),
     }),
   class: () => 'destroy',
   // `stopsPods` and `hides` needn't match the approved plan, because Drover may have been updated since the approval.

@@ -89,7 +89,7 @@ describe('a restore on etcd', () => {
   it("a restore doesn't wait for one offline server, which can't form a quorum alone", () => {
     const gone = withHostsOffline(requested, TWO)
     expect([plannedActions(gone), planRound(gone).findings.map(({ said: message }) => message.code)]).toEqual(
-      [['k3s.restore one'], ['finding.restore-late', 'finding.restore-restarts']],
+      [['k3s.restore one'], ['finding.restore-late', 'finding.restore-restarts', 'finding.restore-holds']],
     )
     expect(
       plannedActions(

@@ -1,4 +1,10 @@
-import { type HostFacts, type HostId, type PlannerInput, CAPABILITY_FLOOR } from '@drover/protocol'
+import {
+  type HostFacts,
+  type HostId,
+  type PlannerInput,
+  Capability,
+  CAPABILITY_FLOOR,
+} from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
@@ -77,3 +83,22 @@ it.each([
     plannedActions({ ...input, resolved: { ...resolved, move } }).filter((one) => one.endsWith('two')),
   ).toEqual([step])
 })
+
+it.each([
+  [Capability.heldWork, 'note', 'finding.restore-holds'],
+  [Capability.heldWork - 1, 'asks', 'finding.restore-repeats'],
+])(
+  'with an agent of capability %i, the plan says what becomes of unfinished Jobs',
+  (capability, level, code) => {
+    const hosts = Object.entries(requested.view.hosts).map(
+      ([id, host]) => [id, { ...host, capability }] as const,
+    )
+    const { findings } = buildPlan({
+      ...requested,
+      view: { ...requested.view, hosts: Object.fromEntries(hosts) },
+    })
+    expect(findings.filter(({ said }) => /restore-(?:holds|repeats)/.test(said.code))).toMatchObject([
+      { level, said: { code } },
+    ])
+  },
+)

@@ -19,3 +19,13 @@ export const readKineObjects = async (
       value: row['value'] as Uint8Array,
     }))
 }
+
+/** Overwrites these revisions' values in an idle kine database, all or none. */
+export const replaceKineObjects = async (path: string, objects: readonly StoredObject[]): Promise<void> => {
+  const sqlite = await import('node:sqlite')
+  using database = new sqlite.DatabaseSync(path)
+  const update = database.prepare('UPDATE kine SET value = ? WHERE id = ?')
+  database.exec('BEGIN')
+  for (const { revision, value } of objects) update.run(value, revision)
+  database.exec('COMMIT')
+}
