@@ -26,7 +26,7 @@ export const Capability = {
   chartChanges: 33,
   /** From level 33 (0.42.0), it carries a Node's labels and taints over a change of role. */
   keptLabels: 33,
-  /** From level 33 (0.42.0), a snapshot's restore starts none of its one-time work. */
+  /** From level 33 (0.42.0), neither a cluster's nor a namespace's restore starts one-time work. */
   heldWork: 33,
 } as const
 

@@ -29,8 +29,8 @@ export const STEP_CAPABILITIES: Readonly<Partial<Record<StepKind, StepCapability
   },
   'volume.backup': { optional: { eviction: Capability.smallShadowCopies } },
   'node.label': { required: { kept: Capability.keptLabels } },
-  'namespace.read': { min: Capability.currentAfterRestore },
-  'namespace.restore': { required: { emptied: Capability.currentAfterRestore } },
+  'namespace.read': { min: Capability.heldWork },
+  'namespace.restore': { required: { emptied: Capability.heldWork } },
   'volume.keep': { min: Capability.chartChanges },
 }
 

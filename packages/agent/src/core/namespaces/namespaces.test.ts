@@ -355,6 +355,16 @@ describe('the differences of a restored object', () => {
     ])
   })
 
+  it('say that an operator has replaced its Service', () => {
+    const metadata = ownedBy('stores.example.com/main')
+    const [before, now] = ['10.43.0.9', '10.43.0.8'].map((ip) =>
+      saved('services/db', { metadata, spec: { clusterIPs: [ip] } }),
+    )
+    expect(describeDifferences(before, now.object, holding())).toEqual([
+      'has the cluster IP 10.43.0.8 instead of 10.43.0.9, because its operator has replaced it',
+    ])
+  })
+
   it("name a Secret's changed keys and its missing owner, but no value", () => {
     const secret = saved('secrets/a', {
       metadata: ownedBy('stores.example.com/main', 'Store'),

@@ -1,6 +1,6 @@
 // A router, a DNS record or a client may have a Service's addresses, so a restore keeps those that are free.
 import * as z from 'zod'
-import { type ApiObject, type Fields, partOf } from './saved-object.ts'
+import { type ApiObject, controllerOf, type Fields, partOf } from './saved-object.ts'
 
 /** What the cluster has now. */
 export type LiveAddresses = {
@@ -53,12 +53,15 @@ export const describeNewAddresses = (
   live: LiveAddresses,
 ): string[] => {
   const now = addressesOf(restored)
+  const isReplaced =
+    controllerOf(saved) !== undefined && now['cluster IP']?.[0] !== addressesOf(saved)['cluster IP']?.[0]
+  const otherCause = isReplaced ? ', because its operator has replaced it' : ''
   return Object.entries(addressesOf(saved)).flatMap(([what, before]) => {
     const lost = before.filter((address) => !now[what]?.includes(address))
     if (lost.length === 0) return []
     const gained = now[what]?.filter((address) => !before.includes(address)) ?? []
     const holders = lost.flatMap((address) => holderOf(saved, address, live) ?? [])
-    const cause = holders.length > 0 ? `, which ${holders.join(' and ')} has now` : ''
+    const cause = holders.length > 0 ? `, which ${holders.join(' and ')} has now` : otherCause
     return gained.length > 0
       ? `has the ${what} ${gained.join(', ')} instead of ${lost.join(', ')}${cause}`
       : `hasn't got the ${what} ${lost.join(', ')} back${cause}`

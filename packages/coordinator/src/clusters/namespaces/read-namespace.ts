@@ -49,7 +49,7 @@ const conflict = (message: string): DroverError => new DroverError('resource.con
 
 export const requireReaders = ({ state }: Context, cluster: ClusterRow): readonly HostRow[] => {
   const online = onlineServersOf(state, cluster)
-  const able = online.filter(({ capability }) => capability >= Capability.currentAfterRestore)
+  const able = online.filter(({ capability }) => capability >= Capability.heldWork)
   if (able.length > 0) return able
   if (online.length > 0)
     throw new DroverError(

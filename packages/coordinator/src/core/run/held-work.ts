@@ -1,4 +1,5 @@
 import { createMessage, type HeldWork, type Message, STEPS } from '@drover/protocol'
+import { resumeJobCommandOf } from '@drover/protocol/volumes'
 import type { OrderState } from './order.ts'
 
 /** Names the one-time work that a finished `k3s.restore` hasn't started, each with the command that starts it. */
@@ -23,7 +24,7 @@ const describe = ({ kind, namespace, name }: HeldWork, order: string): Message =
   if (kind === 'Job')
     return createMessage('restore.held.job', {
       work,
-      command: `${kubectl} patch job ${name} -p '{"spec":{"suspend":false}}'`,
+      command: resumeJobCommandOf(namespace, name),
     })
   if (kind === 'Pod')
     return createMessage('restore.held.pod', {
