@@ -107,6 +107,7 @@ export const RELEASE_GATE: readonly TestStage[] = [
     'test/contracts/kubernetes/volume-claims',
     'test/contracts/kubernetes/claim-holders',
     'test/contracts/kubernetes/namespaces',
+    'test/contracts/kubernetes/namespace-applications',
     'test/contracts/kubernetes/drain',
     'test/contracts/kubernetes/failover',
     'test/contracts/kubernetes/nodes',
