@@ -215,3 +215,17 @@ it('a release whose Traefik chart is unknown is installed only if the cluster ha
   await tickInWindow(5)
   expect(approved()).toEqual([upstream.answer])
 })
+
+it('a release is installed beside a drain that has stopped before it changed a host, which stays open', async () => {
+  await create(1, { autoPatch: '{ after: 0h }' })
+  hostOf().script = ({ kind }) => (kind === 'node.drain' ? { code: 'order.policy' } : null)
+  await drover('drain edge-1-host --yes')
+  const id = runId()
+  await settle()
+  expect(context().state.runs.get('edge-1')).toMatchObject({ id, state: { kind: 'asking' } })
+  await tickInWindow(0)
+  expect(approved()).toEqual([NEW])
+  expect(context().state.recentRuns.get('edge-1')).toContainEqual(
+    expect.objectContaining({ id, endedAt: null }),
+  )
+})

@@ -5,6 +5,7 @@ import {
   type ScriptedFleet,
   SMALL_SPEC,
   advanceOneSecond,
+  advanceSecondsUntil,
 } from '@drover/test/kit/coordinator/drive.ts'
 import {
   connectHost,
@@ -14,6 +15,7 @@ import {
 } from '@drover/test/kit/coordinator/scripted-host.ts'
 import type { ScriptedHost } from '@drover/test/kit/coordinator/scripted-host-types.ts'
 import type { TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
+import { maintenanceSiteOf } from '@drover/test/kit/coordinator/maintenance-site.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it } from 'vitest'
 import { readEvents } from '../../store/events.ts'
@@ -95,6 +97,41 @@ describe('an agent node that is offline during a k3s upgrade', () => {
     )
     expect(messages).toContainEqual(
       expect.stringMatching(/^reconnected and catching up on run run-[a-z2-7]{16}: node-3$/),
+    )
+  })
+
+  /** Starts the reboot of a host, whose last step fails. Returns the run's ID. */
+  const stopRebootOf = async (name: string): Promise<string> => {
+    const site = maintenanceSiteOf(fixture)
+    for (const host of fixture.site.hosts)
+      host.script = ({ kind }) => (kind === 'host.reboot' ? { code: 'step.tool' } : null)
+    await site.drover(`reboot ${name} --yes`)
+    await site.untilRun('asking')
+    await site.until(() => site.cordoned().length === 0)
+    await site.pass()
+    return site.runId()
+  }
+
+  it('a skipped agent node catches up beside a run that has stopped on another host, which stays open', async () => {
+    await upgradeWithout()
+    await connectHost(fixture.coordinator, third(), fixture.site.nodes)
+    const id = await stopRebootOf('node-2')
+    await comeBack()
+    await advanceSecondsUntil(fixture.coordinator, fixture.site, {
+      until: () => fixture.coordinator.context.state.runs.get('home')?.id === id,
+    })
+    expect(runningVersion(third())).toBe('v1.36.3+k3s1')
+    expect(JSON.parse(await read(`runs/${id}`))).toMatchObject({ state: 'asking' })
+  })
+
+  it('a run that has left the skipped agent node half changed holds it, and the status says so', async () => {
+    await upgradeWithout()
+    await connectHost(fixture.coordinator, third(), fixture.site.nodes)
+    const id = await stopRebootOf('node-3')
+    await comeBack()
+    expect(fixture.coordinator.context.state.runs.get('home')?.id).toBe(id)
+    expect(await read('clusters/home')).toMatch(
+      new RegExp(`finding.catch-up-blocked.*run ${id} has stopped: continue it with drover retry`),
     )
   })
 

@@ -10,6 +10,7 @@ import { createRequestPlan } from '../../clusters/plans/create-plan.ts'
 import { hasNewNodeAddress } from '../../fleet/state/new-addresses.ts'
 import { isOffline } from '../../fleet/state/queries.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
+import { findRoutineHold } from '../../fleet/state/holds.ts'
 import { actionsOf } from '../../core/rollouts/compare-plans.ts'
 
 /**
@@ -54,9 +55,15 @@ export const isCatchUpDue = (context: PolicyDeps, cluster: ClusterRow): boolean 
   const run = context.state.specRuns.get(cluster.name)
   return (
     run !== undefined &&
-    mayGoAhead(context.state, cluster.name, 'needs-no-goal') &&
+    mayGoAhead(context.state, cluster.name, 'routine-change') &&
     returnedHosts(context, cluster, run).length > 0
   )
+}
+
+export const findCatchUpHold = (context: PolicyDeps, cluster: ClusterRow): string | undefined => {
+  const run = context.state.specRuns.get(cluster.name)
+  const hosts = run === undefined ? [] : returnedHosts(context, cluster, run)
+  return findRoutineHold(context.state, cluster.name, { kind: 'spec', origin: 'catch-up', hosts })
 }
 
 /**

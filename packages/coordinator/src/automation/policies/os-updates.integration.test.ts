@@ -133,6 +133,22 @@ describe("the spec's osUpdates", () => {
     )
   })
 
+  it.each([
+    ['node.drain', 'go ahead', 'osUpdates.install in the spec'],
+    ['host.reboot', 'wait', 'admin-person'],
+  ])('after a reboot has stopped at %s, updates %s', async (step, _, approver) => {
+    await createCluster()
+    const { drover, untilRun, runId } = maintenanceSiteOf(fixture)
+    for (const one of fixture.site.hosts)
+      one.script = ({ kind }) => (kind === step ? { code: 'step.tool' } : null)
+    await drover('reboot node-2 --yes')
+    await untilRun('asking')
+    const id = runId()
+    await runPolicyAfter(5)
+    expect(await runPolicyAfter(HOUR_S)).toBe(approver)
+    expect((await api(`GET /api/v1/runs/${id}`)).json).toMatchObject({ state: 'asking' })
+  })
+
   it("nothing starts while the cluster isn't healthy, and the status says why", async () => {
     await createCluster()
     await pass(HOUR_S)

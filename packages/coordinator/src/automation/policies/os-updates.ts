@@ -14,7 +14,7 @@ import {
   planAndAutoApprove,
   type PolicyDeps,
 } from './auto-approve.ts'
-import { mayGoAhead } from '../../fleet/state/activity.ts'
+import { findRoutineHold } from '../../fleet/state/holds.ts'
 
 type Stage = Pick<AutomaticChange, 'kind' | 'by' | 'startedMessage' | 'plan'>
 
@@ -102,8 +102,13 @@ const hasRunsToReview = (context: PolicyDeps, cluster: ClusterRow): boolean => {
 export const isOsMaintenanceDue = (context: PolicyDeps, cluster: ClusterRow): boolean =>
   hasRunsToReview(context, cluster) || nextStage(context, cluster) !== null
 
-export const mayMaintainOs = (context: PolicyDeps, cluster: ClusterRow): boolean =>
-  hasRunsToReview(context, cluster) || mayGoAhead(context.state, cluster.name, 'needs-no-goal')
+const findStageHold = ({ state }: PolicyDeps, { name }: ClusterRow, { kind }: Stage): string | undefined =>
+  findRoutineHold(state, name, { kind, origin: 'os-updates' })
+
+export const findOsMaintenanceHold = (context: PolicyDeps, cluster: ClusterRow): string | undefined => {
+  const stage = hasRunsToReview(context, cluster) ? null : nextStage(context, cluster)
+  return stage === null ? undefined : findStageHold(context, cluster, stage)
+}
 
 /**
  * Installs OS updates and then reboots hosts, each once per window, as the spec's `osUpdates` says. A host
@@ -112,8 +117,8 @@ export const mayMaintainOs = (context: PolicyDeps, cluster: ClusterRow): boolean
 export const maintainOs = async (context: PolicyDeps, cluster: ClusterRow): Promise<void> => {
   await endWithWindow(context, cluster)
   await readOsRuns(context, cluster)
-  const stage = mayGoAhead(context.state, cluster.name, 'needs-no-goal') ? nextStage(context, cluster) : null
-  if (stage === null) return
+  const stage = nextStage(context, cluster)
+  if (stage === null || findStageHold(context, cluster, stage) !== undefined) return
   const unhealthy = await findUnhealthy(context, cluster)
   if (unhealthy !== null && hasRunJustEnded(context, cluster)) return
   await planAndAutoApprove(context, cluster, {

@@ -1,8 +1,8 @@
 import { joinPatchRollout, needsPatchRollout } from './auto-patch.ts'
-import { catchUpSkippedHosts, isCatchUpDue } from './catch-up.ts'
+import { catchUpSkippedHosts, findCatchUpHold, isCatchUpDue } from './catch-up.ts'
 import { isCertificateRenewalDue, mayRenew, renewCertificates } from './renew-certificates.ts'
 import { followAddresses, isAddressMoveDue } from './follow-addresses.ts'
-import { isOsMaintenanceDue, maintainOs, mayMaintainOs } from './os-updates.ts'
+import { findOsMaintenanceHold, isOsMaintenanceDue, maintainOs } from './os-updates.ts'
 import { findRepairHold, isRepairDue, repairCluster } from './auto-repair.ts'
 import type { PolicyTask } from '../../core/run/purpose.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
@@ -58,6 +58,7 @@ export const FOLLOW_ADDRESSES_TASK = policy('follow-addresses', {
 export const CATCH_UP_TASK = policy('catch-up', {
   summary: 'Finishes a run on hosts that were offline during it',
   isDue: isCatchUpDue,
+  findHold: findCatchUpHold,
   perCluster: catchUpSkippedHosts,
 })
 
@@ -73,7 +74,7 @@ export const RENEW_CERTIFICATES_TASK = policy('renew-certificates', {
 export const OS_UPDATES_TASK = policy('os-updates', {
   summary: 'Installs OS updates and reboots hosts in the upgrade window, where the spec has osUpdates',
   isDue: isOsMaintenanceDue,
-  findHold: holdUnless(mayMaintainOs),
+  findHold: findOsMaintenanceHold,
   perCluster: maintainOs,
 })
 

@@ -5,8 +5,8 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { findClusterItem, findPatchRollout } from './release-rollouts.ts'
 import { isDbRestoreUnconfirmed, isSuperseded } from '../../fleet/state/recovery.ts'
-import { mayGoAhead } from '../../fleet/state/activity.ts'
-import { describeHold } from '../../fleet/state/holds.ts'
+import { openRunsOf } from '../../fleet/state/queries.ts'
+import { describeHold, findRoutineHold } from '../../fleet/state/holds.ts'
 
 /**
  * Returns a reason to wait if the cluster is in another rollout, or null. That rollout would mistake a new
@@ -26,8 +26,9 @@ const findRolloutHold = (state: FleetState, name: string, version: string): stri
 
 const findRunHold = (state: FleetState, name: string): string | null => {
   const specRun = state.specRuns.get(name)
-  if (!mayGoAhead(state, name, 'needs-no-goal')) return describeHold(state, name)
-  const hold = specHoldOf(specRun)
+  // A patch is a rollout, and those wait for a run that a person has paused.
+  if (openRunsOf(state, name).some((run) => run.state.kind === 'paused')) return describeHold(state, name)
+  const hold = findRoutineHold(state, name, { kind: 'spec', origin: 'auto-patch' }) ?? specHoldOf(specRun)
   if (hold !== null) return hold
   return specRun !== undefined && agentsSkippedBy(specRun).length > 0
     ? 'a host has yet to catch up with the spec'

@@ -140,6 +140,7 @@ describe('what may go ahead', () => {
     'moved-cluster-finding': 'yy--yyy--y',
     'backup-findings': 'yyyyyyy---',
     'network-check': 'yy--------',
+    'routine-change': 'y----yy---',
     'needs-no-goal': 'y---------',
     rollout: 'yy---yy---',
     operation: 'yy---yy-yy',

@@ -144,10 +144,11 @@ const MAY_GO_AHEAD = {
   'backup-findings': isPoweredUp,
   /** An unfinished run may have yet to open its ports. */
   'network-check': (activity) => activity === 'idle' || activity === 'scheduled',
-  /**
-   * OS updates, patches and catching up would continue an open goal, and deleting a snapshot, a backup or an
-   * artifact might take what it needs.
-   */
+  /** OS updates, patches and catching up. A goal that needs a person may still hold their hosts. */
+  'routine-change': (activity, input) =>
+    activity === 'idle' ||
+    (activity === 'stopped' && !isRunInProgress(activity, input) && isUndisturbed(activity, input)),
+  /** Deleting a snapshot, a backup or an artifact might take what an open goal needs. */
   'needs-no-goal': (activity) => activity === 'idle',
   /** A rollout's change, or an update of the Drover agents. */
   rollout: (activity, input) => isPoweredUp(activity) && !isRunInProgress(activity, input),

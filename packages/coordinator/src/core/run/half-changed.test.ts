@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { unansweredChangesOf } from './half-changed.ts'
+import { halfChangedHostsOf, unansweredChangesOf } from './half-changed.ts'
 
-it('a host is half changed only if its last reboot, restart or update has no result', () => {
+it("a change is unanswered only if a host's last reboot, restart or update has no result", () => {
   const attempts = {
     'host.reboot@silent#{"boot":"a"}': { sent: 1, done: 0, failed: 0 },
     'k3s.start@retried#{"role":"server"}': { sent: 0, done: 0, failed: 0 },
@@ -14,4 +14,16 @@ it('a host is half changed only if its last reboot, restart or update has no res
     silent: 'reboot',
     retried: 'restart',
   })
+})
+
+it('a host is half changed until its reboot, restart or update has succeeded, or if it has mounted a volume', () => {
+  const attempts = {
+    'node.drain@server#{}': { sent: 4, done: 0, failed: 4 },
+    'host.reboot@finished#{}': { sent: 2, done: 1, failed: 1 },
+    'host.reboot@silent#{}': { sent: 1, done: 0, failed: 0 },
+    'packages.upgrade@broken#{}': { sent: 1, done: 0, failed: 1 },
+    'volume.restore@target#{}': { sent: 4, done: 0, failed: 4 },
+    'volume.mount@mounting#{}': { sent: 1, done: 1, failed: 0 },
+  }
+  expect([...halfChangedHostsOf({ attempts })]).toEqual(['silent', 'broken', 'mounting'])
 })

@@ -1,7 +1,14 @@
 // A cluster can have several open runs. The newest is in front, and only that one sends steps.
 import { createMessage, type HostId, type Run } from '@drover/protocol'
 import { destroysData } from './absence.ts'
-import { appliesSpec, configuresHosts, POLICY_TASKS, type RunKind, type RunOrigin } from './purpose.ts'
+import {
+  appliesSpec,
+  configuresHosts,
+  isAutoPatchRun,
+  POLICY_TASKS,
+  type RunKind,
+  type RunOrigin,
+} from './purpose.ts'
 import { isRunActive, transitionRun } from './run.ts'
 
 type Purpose = { readonly kind: RunKind; readonly origin: RunOrigin }
@@ -11,7 +18,8 @@ type OpenRun = Purpose & Pick<Run, 'state'> & { readonly isSpecRun: boolean }
 /** No other run does the work of these. A rotation is part of the resolved config, so a run of the spec does. */
 const HAS_OWN_WORK: readonly RunKind[] = ['reboot', 'drain', 'uncordon', 'os-update', 'restore-volumes']
 
-const isByPolicy = ({ origin }: Purpose): boolean => POLICY_TASKS.some((task) => task === origin)
+const isByPolicy = (run: Purpose): boolean =>
+  isAutoPatchRun(run) || POLICY_TASKS.some((task) => task === run.origin)
 
 /** These runs leave nothing for an earlier one to continue on. */
 export const replacesCluster = ({ kind }: Purpose): boolean => kind === 'restore' || kind === 'delete-cluster'
@@ -30,6 +38,10 @@ export const staysBeneath = (open: OpenRun, next: NewRun): boolean => {
   const isLeftUndone = !appliesSpec(next.kind) && (open.isSpecRun || open.kind === 'upkeep')
   return next.kind === 'shutdown' || isLeftUndone || keepsRequest(open, next)
 }
+
+/** Whether a policy's run of this kind would neither continue nor replace a stopped run. */
+export const isLeftAloneBy = (open: OpenRun, next: Purpose): boolean =>
+  !open.isSpecRun && open.kind !== next.kind && keepsRequest(open, { ...next, isRecovery: false })
 
 /** A restored database doesn't know whether a person has cancelled the run since. */
 const isAbandoned = ({ state }: Pick<Run, 'state'>): boolean =>

@@ -3,10 +3,11 @@ import type { HostId } from '@drover/protocol'
 import { formatRemedies, type Remedy } from '@drover/protocol/health'
 import { awaitsPerson, isChangingHosts } from '../../core/run/activity.ts'
 import { type Circumstances, continuationOf } from '../../core/run/continuation.ts'
-import { unansweredChangesOf } from '../../core/run/half-changed.ts'
-import type { PolicyTask } from '../../core/run/purpose.ts'
+import { halfChangedHostsOf, unansweredChangesOf } from '../../core/run/half-changed.ts'
+import { isLeftAloneBy } from '../../core/run/open-runs.ts'
+import type { PolicyTask, RunKind } from '../../core/run/purpose.ts'
 import type { RunRow } from '../../store/runs.ts'
-import { clusterActivityOf, goalsOf } from './activity.ts'
+import { clusterActivityOf, goalsOf, mayGoAhead } from './activity.ts'
 import { defineFeatureState, deleteKey } from './feature-state.ts'
 import type { FleetState } from './fleet-state.ts'
 import { hostNameOf } from './host-name.ts'
@@ -49,6 +50,33 @@ export const describeHold = (state: FleetState, cluster: string): string => {
   return activity === 'scheduled'
     ? `run ${goal.id} waits for the window, and goes first`
     : describeStoppedGoal(state, goal)
+}
+
+/** OS updates, a patch or catching up. Without `hosts`, it changes all members. */
+type RoutineChange = {
+  readonly kind: RunKind
+  readonly origin: PolicyTask
+  readonly hosts?: readonly HostId[]
+}
+
+/**
+ * Returns why a routine change must wait, and what frees it. A stopped goal holds it only if the change would
+ * continue or replace that goal, or touch a host that it has left half changed.
+ */
+export const findRoutineHold = (
+  state: FleetState,
+  cluster: string,
+  change: RoutineChange,
+): string | undefined => {
+  if (mayGoAhead(state, cluster, 'needs-no-goal')) return undefined
+  if (!mayGoAhead(state, cluster, 'routine-change')) return describeHold(state, cluster)
+  const goal = goalsOf(state, cluster).findLast((run) => {
+    const isSpecRun = state.specRuns.get(cluster)?.id === run.id
+    if (!isLeftAloneBy({ ...run, isSpecRun }, change)) return true
+    const held = halfChangedHostsOf(run)
+    return change.hosts?.some((id) => held.has(id)) ?? held.size > 0
+  })
+  return goal && describeStoppedGoal(state, goal)
 }
 
 /** Returns the hosts that open goals have left half changed, each with the reason and what frees it. */

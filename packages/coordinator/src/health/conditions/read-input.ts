@@ -38,8 +38,8 @@ import {
 import { conditionMemoriesOf } from './condition-memory.ts'
 import { drillStateOf } from '../../backups/drills/drill-state.ts'
 import { awaitsPerson, isChangingHosts } from '../../core/run/activity.ts'
-import { appliesSpec } from '../../core/run/purpose.ts'
-import { clusterActivityOf } from '../../fleet/state/activity.ts'
+import { appliesSpec, configuresHosts } from '../../core/run/purpose.ts'
+import { clusterActivityOf, goalsOf } from '../../fleet/state/activity.ts'
 import { isPoweredOff } from '../../fleet/state/host-power.ts'
 import { latenessOf } from '../../fleet/state/absences.ts'
 import { describeStep } from '../../core/planner/step-of.ts'
@@ -122,6 +122,10 @@ const runPhaseOf = (state: FleetState, run: RunRow | undefined, now: number): Ru
     },
   }
 }
+
+/** A drain, a reboot or a volume's move that has stopped explains no difference from the spec. */
+const hasOnlyStoppedRequests = (state: FleetState, { name }: ClusterRow): boolean =>
+  goalsOf(state, name).every((run) => awaitsPerson(run) && !configuresHosts(run.kind))
 
 /** True during the restart that renews a host's certificates, which belongs to no run, and shortly after it. */
 const isRenewalRecent = ({ k3sChanges }: FleetState, { id }: HostRow, now: number): boolean => {
@@ -234,7 +238,7 @@ export const readConditionInput = (
     hasBackup: newestBackupAt(state, cluster, now) !== null,
     hasProvedRestore: (drillStateOf(state).records.get(cluster.uid)?.lastProved ?? null) !== null,
     uploadRefusal: blockingUploadRefusal(state, cluster, now),
-    isRunOpen: run.isOpen,
+    isRunOpen: run.isOpen && !hasOnlyStoppedRequests(state, cluster),
     ...(state.specRuns.get(cluster.name)?.state.kind === 'cancelled' && {
       cancelledVersion: cluster.spec.k3s.version,
     }),

@@ -10,6 +10,7 @@ import {
 import { formatNameList, formatUtcDate } from '@drover/protocol/summary'
 import { SETTLING_MS } from '../../core/run/absence.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
+import { policyHold } from '../../fleet/state/holds.ts'
 import { hasNewNodeAddress } from '../../fleet/state/new-addresses.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { notice, warning } from './levels.ts'
@@ -42,7 +43,7 @@ export const findSkippedHosts = (
   state: FleetState,
   { name, spec, resolved }: ClusterRow,
 ): readonly Finding[] => {
-  const blocked = policyFailure(state, 'catch-up', name)
+  const blocked = policyFailure(state, 'catch-up', name) ?? policyHold(state, 'catch-up', name)
   const hosts = hostsSkippedByLastRun(state, name).filter((host) => !hasNewNodeAddress(resolved, host))
   return hosts.map((host): Finding => {
     if (blocked !== undefined && state.live.get(host.id)?.online === true)
