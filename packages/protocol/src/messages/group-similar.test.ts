@@ -88,3 +88,13 @@ it('a merged next step has a placeholder in its command, and a range for convert
     nextStep: 'run drover logs HOST',
   })
 })
+
+it('a merged message names the hosts of its messages, even if they apply to the whole cluster', () => {
+  const ofCluster = [memory('node-2', 256), memory('node-1', 256)].map(({ said }) => ({ said, on: [] }))
+  expect(texts(ofCluster)).toEqual([expect.stringMatching(/^node-1, node-2: each has 256 MB/)])
+})
+
+it('a merged message that is about no host has no prefix', () => {
+  const counts = [1, 2].map((count) => ({ said: createMessage('restore.held.more', { count }), on: [] }))
+  expect(texts(counts)).toEqual([expect.not.stringMatching(/^:/)])
+})

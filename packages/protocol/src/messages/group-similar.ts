@@ -121,7 +121,14 @@ export const mergeMessages = (all: SimilarMessages): Message => {
 }
 
 /** A group of items with similar messages, and their merged message. */
-export type MessageGroup<T> = MessageWithHosts & { readonly all: readonly [T, ...T[]] }
+export type MessageGroup<T> = MessageWithHosts & {
+  readonly all: readonly [T, ...T[]]
+  /** The hosts that the merged message stands for. A message about the whole cluster may name one too. */
+  readonly subjects: readonly string[]
+}
+
+const subjectsOf = ({ said: { args }, on }: MessageWithHosts): readonly string[] =>
+  on.length > 0 || args['host'] === undefined ? on : [String(args['host'])]
 
 /** Up to this many messages that differ in a host's address stay separate, so that each address is shown. */
 const MAX_SEPARATE_ADDRESSES = 10
@@ -145,13 +152,16 @@ export const groupSimilar = <T>(
       all,
       said: mergeMessages([messageOf(first).said, ...rest.map((item) => messageOf(item).said)]),
       on: [...new Set(all.flatMap((item) => messageOf(item).on))].toSorted(compareNames),
+      subjects: [...new Set(all.flatMap((item) => subjectsOf(messageOf(item))))].toSorted(compareNames),
     }
   })
 }
 
 /** Formats a group's message, prefixed with the host names if the group has several items. */
-export const formatMessageGroup = ({ said: message, on, all }: MessageGroup<unknown>): string =>
-  all.length === 1 ? formatMessage(message) : `${formatNameList(on)}: ${formatMessage(message)}`
+export const formatMessageGroup = ({ said: message, subjects, all }: MessageGroup<unknown>): string =>
+  all.length === 1 || subjects.length === 0
+    ? formatMessage(message)
+    : `${formatNameList(subjects)}: ${formatMessage(message)}`
 
 /** Returns the remedy of a group's first item, because a command for a merged message would name no host. */
 export const groupRemedy = (
