@@ -1,10 +1,10 @@
 // The only reasons for which upkeep may wait. A goal that has stopped is none of them.
-import { compareK3sVersions } from '@drover/protocol'
+import { compareK3sVersions, type Order, STEPS, type StepClass, toTypedOrder } from '@drover/protocol'
 import { isDbRestoreUnconfirmed } from '../../../packages/coordinator/src/fleet/state/recovery.ts'
 import { readRuns, type RunRow } from '../../../packages/coordinator/src/store/runs.ts'
 import { isConnected, type Machine } from './machine.ts'
 import type { ModelSite } from './site.ts'
-import { type ClusterName, DAY } from './specs.ts'
+import { type ClusterName, DAY, HOUR } from './specs.ts'
 import type { Due } from './upkeep-due.ts'
 
 export type Case = {
@@ -51,12 +51,39 @@ const OF_ALL: Holds = {
     ),
 }
 
+/** Steps fail at random only when they begin, and only those of runs. */
+const lastFailedOrderOf = ({ ledger, failedAt }: Machine): Order | undefined =>
+  ledger.findLast(({ run, createdAt }) => run !== null && createdAt <= failedAt)
+
+const isHarmless = (order: Order): boolean => {
+  const typed = toTypedOrder(order)
+  if (typed === null || typed.kind === 'k3s.start') return false
+  const classOf = STEPS[typed.kind].class as (params: unknown) => StepClass
+  return ['observe', 'prepare'].includes(classOf(typed.params))
+}
+
+/** The runs that move or replace hosts. */
+const UPKEEP_KINDS: readonly RunRow['kind'][] = ['spec', 'upkeep', 'recover']
+
+/**
+ * A failed step excuses upkeep only while the step's run is unfinished. If a policy has started that run and
+ * the step is harmless, it must be repeated within an hour.
+ */
+const hasFailedForUpkeep: Holds[string] = ({ site, cluster, since, runs }) =>
+  site.siteOf(cluster).machines.some((machine) => {
+    const order = machine.failedAt >= since ? lastFailedOrderOf(machine) : undefined
+    const run = runs.find(({ id }) => id === order?.run)
+    if (order === undefined || run === undefined) return false
+    if (!UPKEEP_KINDS.includes(run.kind) || !isUnfinished(run)) return false
+    const mustRepeat = ['repair', 'follow-addresses'].includes(run.origin) && isHarmless(order)
+    return !mustRepeat || site.now - machine.failedAt <= HOUR
+  })
+
 /** A person's apply begins with the upkeep that is due. */
 const OF_RUNS: Holds = {
   'its own run, which a person has stopped': ({ runs, since }) =>
     runs.some((run) => run.startedAt >= since && isStoppedByPerson(run)),
-  'its own failing steps': ({ site, cluster, since }) =>
-    site.siteOf(cluster).machines.some(({ failedAt }) => failedAt >= since),
+  'its own failing steps': hasFailedForUpkeep,
 }
 
 const networkOf = (ip: string | null): string | undefined => ip?.replace(/\.\d+$/, '')

@@ -95,6 +95,25 @@ describe('automatic repair of a dead server', () => {
     expect(text).toContain('finding.repair-blocked')
   })
 
+  it('a repair whose harmless step has failed is shown as unfinished, and continues by itself', async () => {
+    await fixture.approve(await fixture.forecast(SPEC))
+    await fixture.until('done')
+    const spare = fixture.site.hosts.find((host) => host.facts.k3s === null)
+    if (spare === undefined) throw new Error('no spare')
+    spare.script = ({ kind }) => (kind === 'k3s.config' ? { code: 'step.journal' } : null)
+    await lose(servers()[2])
+    await advanceMinutes(16)
+    await runTask(fixture.coordinator.context, REPAIR_TASK)
+    await fixture.until('asking')
+    await advanceMinutes(0)
+    const { text } = await callApi(fixture.coordinator, 'GET /api/v1/clusters/home', { token: fixture.admin })
+    expect(text).toContain('finding.repair-unfinished')
+    spare.script = () => null
+    await advanceMinutes(1)
+    await fixture.until('done')
+    expect([lastApprover(), spare.facts.k3s?.state]).toEqual(['repair in the spec', 'active'])
+  })
+
   /**
    * Replaces the third server, which then returns with these volumes. Returns a function that lists its steps
    * since.

@@ -83,6 +83,49 @@ describe('hosts with new addresses', () => {
     await fixture.until('done')
   })
 
+  /** Starts the agent's move, which stops because a step fails. Returns a count of that step's attempts. */
+  const stopMoveAt = async (step: string): Promise<() => number> => {
+    await create()
+    const before = hostAt(AGENT).ledger.length
+    hostAt(AGENT).script = ({ kind }) => (kind === step ? { code: 'step.tool' } : null)
+    await move(AGENT, '10.0.0.54')
+    await pass(120)
+    await fixture.until('asking')
+    await pass(1)
+    return () =>
+      hostAt(AGENT)
+        .ledger.slice(before)
+        .filter(({ kind }) => kind === step).length
+  }
+  const runState = () => state().runs.get('home')?.state.kind
+  const status = async () =>
+    (await maintenanceSiteOf(fixture).drover('status home')).out.replaceAll(/\s+/g, ' ')
+
+  it('a move repeats a harmless step with a growing delay, and the status says that it is unfinished', async () => {
+    const attempts = await stopMoveAt('k3s.config')
+    const id = state().runs.get('home')?.id ?? ''
+    expect(await status()).toContain(`the move to a new address is unfinished: run ${id} continues by itself`)
+    await pass(50)
+    expect([runState(), attempts()]).toEqual(['asking', 4])
+    await pass(10)
+    await fixture.until('asking')
+    await pass(1)
+    await pass(110)
+    expect([runState(), attempts()]).toEqual(['asking', 8])
+    hostAt(AGENT).script = () => null
+    await pass(10)
+    await fixture.until('done')
+    expect(state().runs.get('home')?.id).toBe(id)
+    expect(hostAt(AGENT).facts.config?.text).toContain('node-ip: "10.0.0.54"')
+  })
+
+  it('a move whose restart has failed waits for a person', async () => {
+    const attempts = await stopMoveAt('k3s.start')
+    await pass(7_200)
+    expect([runState(), attempts()]).toEqual(['asking', 4])
+    expect(await status()).not.toContain('continues by itself')
+  })
+
   it('nothing is moved with followAddresses: false', async () => {
     await create(SPEC.replace('/24 }', '/24, followAddresses: false }'))
     await move(AGENT, '10.0.0.54')

@@ -1,12 +1,16 @@
-import { createMessage } from '@drover/protocol'
+import { createMessage, type Time } from '@drover/protocol'
 import { awaitsReturn, mayBeSwitchedOff } from '../../core/run/absence.ts'
+import { repeatDelayOf } from '../../core/run/repeat-upkeep.ts'
 import { isRunInterrupted, transitionRun } from '../../core/run/run.ts'
 import { commit } from '../../fleet/commit.ts'
 import type { CommitDeps } from '../../fleet/context.ts'
 import { connectedSinceOf } from '../../fleet/state/absences.ts'
+import { mayGoAhead } from '../../fleet/state/activity.ts'
+import { defineFeatureState, deleteKey } from '../../fleet/state/feature-state.ts'
 import { clearFirewallTrials } from '../../fleet/state/firewall-trial.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { isOffline, openRunOf, serverIdsIn } from '../../fleet/state/queries.ts'
+import { repeatingUpkeepOf } from '../../fleet/state/repeating-upkeep.ts'
 import { continuedDownloadsOf, preparationsOf, stoppedDownloadOf } from '../../hosts/releases/preparations.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { RunRow } from '../../store/runs.ts'
@@ -36,7 +40,31 @@ const areHostsBack = (state: FleetState, { uid, resolved }: ClusterRow, run: Run
   return awaitsReturn(run) && serverIdsIn(resolved.roles).some((id) => !isOffline(state, id))
 }
 
-/** Continues a run that has stopped only for a shutdown, its box's absence or a download, once that is over. */
+type Repeats = { readonly run: string; count: number; dueAt: Time | null }
+
+/** How often each cluster's upkeep has stopped. It isn't stored, so a restart begins with the shortest delay. */
+const repeatsOf = defineFeatureState(() => new Map<string, Repeats>(), { onClusterDeleted: deleteKey })
+
+/** Starts the delay of upkeep that has just stopped at a harmless step, and returns whether it is over. */
+const isRepeatDue = ({ state, now }: CommitDeps, { id, cluster }: RunRow): boolean => {
+  const known = repeatsOf(state).get(cluster)
+  if (repeatingUpkeepOf(state, cluster) === null) {
+    if (known !== undefined) known.dueAt = null
+    return false
+  }
+  const repeats = known?.run === id ? known : { run: id, count: 0, dueAt: null }
+  repeatsOf(state).set(cluster, repeats)
+  if (repeats.dueAt === null) {
+    repeats.dueAt = now() + repeatDelayOf(repeats.count)
+    repeats.count += 1
+  }
+  return now() >= repeats.dueAt && mayGoAhead(state, cluster, 'upkeep')
+}
+
+/**
+ * Continues a run that has stopped only for a shutdown, its box's absence or a download, once that is over,
+ * and automatic upkeep whose harmless step has failed, after a delay.
+ */
 export const continueStoppedRun = async (context: CommitDeps, row: ClusterRow): Promise<void> => {
   const { state } = context
   const cluster = row.name
@@ -44,7 +72,7 @@ export const continueStoppedRun = async (context: CommitDeps, row: ClusterRow): 
   if (run === null || run.kind === 'shutdown') return
   if (mayBeSwitchedOff(row)) await restartWaits(context, row)
   const download = finishedDownloadOf(state, row)
-  if (download === null && !areHostsBack(state, row, run)) return
+  if (!isRepeatDue(context, run) && download === null && !areHostsBack(state, row, run)) return
   const said = createMessage(isRunInterrupted(run) ? 'run.resumed.after-shutdown' : 'run.resumed')
   await commit(context, {
     runs: [{ ...run, ...transitionRun(run, { kind: 'retried' }) }],
@@ -52,5 +80,7 @@ export const continueStoppedRun = async (context: CommitDeps, row: ClusterRow): 
     events: [{ at: context.now(), cluster, run: run.id, said }],
   })
   if (download !== null) continuedDownloadsOf(state).set(cluster, download)
+  const repeats = repeatsOf(state).get(cluster)
+  if (repeats !== undefined) repeats.dueAt = null
   clearFirewallTrials(state.trials, cluster)
 }

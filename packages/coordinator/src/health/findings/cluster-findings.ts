@@ -43,7 +43,7 @@ import { findFailoverGaps } from './workload-failover.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
 import { findReplacedHosts } from './replaced-hosts.ts'
 import { findHostsLeftOn, findLonghornShutdownOrder } from './shutdown.ts'
-import { findCancelledRestore, findRunsBeneath } from './unfinished-runs.ts'
+import { findCancelledRestore, findRunsBeneath, findUnfinishedUpkeep } from './unfinished-runs.ts'
 import { findOldAgents } from '../../core/planner/agent-support.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
 import { applicationFindingsOf } from '../../core/health/application-problems.ts'
@@ -95,6 +95,7 @@ export const findClusterProblems = (
     ...findReplacedHosts(state, cluster),
     ...findSkippedHosts(state, cluster),
     ...findRunsBeneath(state, cluster),
+    ...findUnfinishedUpkeep(state, cluster),
     ...(isDown ? [] : findCancelledRestore(state, cluster)),
     ...findUnscheduledUpgrade(state, cluster),
     ...findRepeatedErrors(state, cluster),

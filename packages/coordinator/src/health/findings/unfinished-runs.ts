@@ -4,6 +4,7 @@ import { awaitsPerson } from '../../core/run/activity.ts'
 import { isRunInterrupted } from '../../core/run/run.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { recentRunsOf } from '../../fleet/state/queries.ts'
+import { repeatingUpkeepOf } from '../../fleet/state/repeating-upkeep.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 
 /** Reports the unfinished runs besides the one in front, which the status shows by itself. */
@@ -18,6 +19,17 @@ export const findRunsBeneath = (state: FleetState, { name }: ClusterRow): readon
     const level = run.state.kind === 'paused' ? notice : warning
     return level('finding.run-stopped', { ...args, why: formatMessage(run.state.said) })
   })
+}
+
+/** The stopped run has an alert of its own, so this only says what is unfinished and what happens next. */
+export const findUnfinishedUpkeep = (state: FleetState, { name }: ClusterRow): readonly Finding[] => {
+  const run = repeatingUpkeepOf(state, name)
+  if (run === null) return []
+  return [
+    notice(run.origin === 'repair' ? 'finding.repair-unfinished' : 'finding.address-move-unfinished', {
+      run: run.id,
+    }),
+  ]
 }
 
 /** Some hosts may still run pods from before the restore, and claims may have the snapshot's older volumes. */

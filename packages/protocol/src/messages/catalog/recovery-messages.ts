@@ -67,6 +67,14 @@ export const RECOVERY_MESSAGES = {
     text: 'run {run} ({kind}) waits for run {front}, which goes first',
     ...fix`nothing to do; to end it instead: ${CANCEL}`,
   },
+  'finding.repair-unfinished': {
+    text: 'the replacement of a dead server is unfinished: run {run} continues by itself within an hour',
+    fix: NO_ACTION,
+  },
+  'finding.address-move-unfinished': {
+    text: 'the move to a new address is unfinished: run {run} continues by itself within an hour',
+    fix: NO_ACTION,
+  },
   'finding.run-stopped': {
     text: 'run {run} ({kind}) has stopped: {why}',
     ...fix`continue it with ${RETRY}, or end it with drover cancel {run}`,

@@ -1,0 +1,15 @@
+import { repeatsByItself } from '../../core/run/repeat-upkeep.ts'
+import type { RunRow } from '../../store/runs.ts'
+import type { FleetState } from './fleet-state.ts'
+import { stepParamsOf } from './orders.ts'
+import { openRunOf } from './queries.ts'
+
+/**
+ * Returns the run in front if it is stopped upkeep that continues by itself. A restored database doesn't know
+ * whether a person has cancelled its run since.
+ */
+export const repeatingUpkeepOf = (state: FleetState, cluster: string): RunRow | null => {
+  const run = openRunOf(state, cluster)
+  if (run === null || run.startedAt < (state.recovery.restore?.since ?? 0)) return null
+  return repeatsByItself(run, (actionKey) => stepParamsOf({ actionKey })) ? run : null
+}
