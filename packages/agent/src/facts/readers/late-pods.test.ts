@@ -29,6 +29,8 @@ const tableOf = (pods: readonly string[]): string =>
 const fresh = createPreparedHostFactory()
 const api = {
   pods: null as readonly string[] | null,
+  /** The phases of the pods that have ended. */
+  phases: {} as Record<string, string>,
   asked: [] as string[],
   deployments: {} as Record<string, object>,
 }
@@ -52,6 +54,7 @@ describe('pod recovery after a k3s restart', () => {
     await executeStepOnFakeHost({ root, order: orderForCase('k3s.start') })
     Object.assign(api, {
       pods: ['web 1/1 Running', 'db 2/2 Running', 'broken 0/1 Error'],
+      phases: {},
       asked: [],
       deployments: {},
     })
@@ -63,7 +66,10 @@ describe('pod recovery after a k3s restart', () => {
           status: name in api.deployments ? 200 : 404,
           body: JSON.stringify(api.deployments[name] ?? {}),
         }
-      return api.pods === null ? null : { status: 200, body: tableOf(api.pods) }
+      // The kubelet gives a pod that it evicts the phase Failed, or Succeeded if its containers exit with 0.
+      const isSelected = (pod: string): boolean =>
+        !decodeURIComponent(url).includes(`status.phase!=${api.phases[pod] ?? 'Running'}`)
+      return api.pods === null ? null : { status: 200, body: tableOf(api.pods.filter(isSelected)) }
     })
     const about = { commonName: 'system:node:one', organization: 'system:nodes', use: 'client' } as const
     const certificate = await signLeaf(await newAuthority('k3s-client-ca'), about, await newKey())
@@ -82,6 +88,13 @@ describe('pod recovery after a k3s restart', () => {
     expect(await readUnrecoveredPods(host)).toEqual([])
     api.pods = null
     expect(await readUnrecoveredPods(host)).toBeNull()
+  })
+
+  it("doesn't list an evicted pod, which never starts again", async () => {
+    await restartWith(K3S_LAYOUT.nextBinary)
+    api.phases = { 'web 0/1 Evicted': 'Failed', 'db 0/2 Completed': 'Succeeded' }
+    api.pods = [...Object.keys(api.phases), 'web-2 1/1 Running']
+    expect(await readUnrecoveredPods(host)).toEqual([])
   })
 
   it("lists the packaged Deployments that were available before an upgrade and aren't now", async () => {

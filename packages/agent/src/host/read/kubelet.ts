@@ -38,11 +38,14 @@ export const nodeNameFromCertificate = (certificate: string): string | null => {
   }
 }
 
-/** Lists this host's long-running pods (restartPolicy Always). Returns null if the API request fails. */
+/**
+ * Lists this host's long-running pods (restartPolicy Always). An evicted pod has ended for good, so it is
+ * left out like a deleted one. Returns null if the API request fails.
+ */
 export const readLocalPods = async (host: HostReader, role: Role): Promise<readonly ListedPod[] | null> => {
   const node = nodeNameFromCertificate((await host.files.text(KUBELET_CERTIFICATE)) ?? '')
   if (node === null) return null
-  const selector = `spec.nodeName=${node},spec.restartPolicy=Always`
+  const selector = `spec.nodeName=${node},spec.restartPolicy=Always,status.phase!=Failed,status.phase!=Succeeded`
   const path = `/api/v1/pods?fieldSelector=${encodeURIComponent(selector)}` as const
   const response = await host.kube.get(await readKubeletIdentity(host, role), path, true)
   return response?.status === 200 ? parsePodList(response.body) : null
