@@ -160,7 +160,14 @@ export {
 } from './firewall/members-ref.ts'
 export type { FirewallProber, ResolvedFirewall } from './planner/resolved-firewall.ts'
 export { displayedK3sVersion, type HostDrift } from './facts/drift.ts'
-export { type EtcdFact, type EtcdMember, isVotingByOwnReport, isVotingMember } from './facts/etcd.ts'
+export {
+  type EtcdFact,
+  type EtcdRecord,
+  etcdRecordFact,
+  type EtcdMember,
+  isVotingByOwnReport,
+  isVotingMember,
+} from './facts/etcd.ts'
 export {
   type FirewallFact,
   MAX_REPORTED_SSH_SESSIONS,

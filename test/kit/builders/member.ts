@@ -8,6 +8,7 @@ import {
   KUBELET_SYSCTLS,
   EMPTY_SYSCTL_STATE,
   type PlannerInput,
+  type View,
   renderK3sConfig,
   type Role,
   serializeSchedules,
@@ -156,4 +157,17 @@ const convergeOnce = (input: PlannerInput): PlannerInput =>
  * Returns the planner input of a fully converged cluster. It takes two passes, because a host's config
  * depends on which servers are voters.
  */
-export const convergedPlannerInput = (input: PlannerInput): PlannerInput => convergeOnce(convergeOnce(input))
+export const convergedPlannerInput = (input: PlannerInput): PlannerInput => {
+  const converged = convergeOnce(convergeOnce(input))
+  return { ...converged, view: withRememberedVoters(converged.view, input.now) }
+}
+
+/** Lets the servers remember the voters that etcd lists now. */
+export const withRememberedVoters = (view: View, now: number): View => {
+  const listed = Object.entries(view.hosts).filter(([, { external }]) => external.listed === 'voter')
+  if (listed.length === 0) return view
+  const incarnation = Math.max(...listed.map(([, { own }]) => own.claim?.incarnation ?? 0))
+  const earlier = view.facts.voters?.value.filter((list) => list.incarnation < incarnation) ?? []
+  const value = [{ incarnation, hosts: listed.map(([id]) => id as HostId) }, ...earlier]
+  return { ...view, facts: { ...view.facts, voters: { value, seenAt: now } } }
+}

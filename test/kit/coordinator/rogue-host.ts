@@ -54,6 +54,7 @@ export const FORGED_FACTS: {
     { kind: 'Deployment', namespace: 'a', name: 'lie', reason: 'OOMKilled', since: 1, isLasting: true },
   ],
   fallbackLink: () => true,
+  etcdRecord: () => ({ incarnation: 1, index: 10 ** 9, id: '1', members: [] }),
   etcdStopped: () => 2,
   oldDatastores: () => ['db.before-move'],
   etcdFull: () => ({ sizeMb: 1, quotaMb: 1 }),

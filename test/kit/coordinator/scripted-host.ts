@@ -188,6 +188,25 @@ export const reportFacts = async (
   await coordinator.handlers.facts(session, factsMessageOf(host), arrival('f'))
 }
 
+/** Lets these servers remember each other as etcd's voters, as real ones do. */
+export const rememberEtcdMembers = (servers: readonly ScriptedHost[]): void => {
+  const members = servers.map(({ name, ip }) => ({
+    id: ip.replaceAll('.', ''),
+    name,
+    peer: `https://${ip}:2380`,
+    learner: false,
+  }))
+  for (const [at, server] of servers.entries()) {
+    const etcdRecord = {
+      incarnation: server.facts.claim?.incarnation ?? 1,
+      index: 1,
+      id: members[at].id,
+      members,
+    }
+    server.facts = { ...server.facts, etcdRecord } as ScriptedHost['facts']
+  }
+}
+
 /** Builds the message in which a server reports its cluster's Nodes. */
 export const buildNodeListMessage = (nodes: ScriptedNodes): ToCoordinatorBody<'nodes'> => ({
   reading: 1,

@@ -58,6 +58,7 @@ const statusResponse = (
     ...(space === undefined ? {} : spaceFields(space)),
     header: { member_id: id, revision: String(keys.length) },
     raftIndex: '7',
+    raftAppliedIndex: '7',
     ...(leader === null ? {} : { leader }),
     ...(learner ? { isLearner: true } : {}),
   })

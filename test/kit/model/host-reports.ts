@@ -11,6 +11,8 @@ import {
   isServer,
   type K3sSite,
   works,
+  memberIdOf,
+  memberListOf,
 } from './k3s-cluster.ts'
 import { isK3sUnitRunning, type Machine } from './machine.ts'
 import { crashing } from '../coordinator/use-health.ts'
@@ -39,22 +41,22 @@ const applicationsOf = (machine: Machine): ReportedFacts['applications'] => [
   ...(hasBrokenLate(machine) ? [crashing('shop/till')] : []),
 ]
 
-const memberIdOf = (ip: string): string => ip.replaceAll('.', '')
-
 const etcdFactsOf = (site: K3sSite, machine: Machine): Pick<ReportedFacts, 'etcd' | 'peers'> => {
   if (!isOnEtcd(machine) || !works(site, machine)) return { etcd: null, peers: null }
   const voting = site.machines
     .filter((one) => isOnEtcd(one) && works(site, one))
-    .map(({ ip }) => memberIdOf(ip))
-  const id = memberIdOf(machine.ip)
-  const members = [...site.k3s.members].map(([name, ip]) => ({
-    id: memberIdOf(ip),
-    name: `${name}-00000001`,
-    peer: `https://${ip}:2380`,
-    learner: false,
-  }))
+    .map(({ name, ip }) => memberIdOf(name, ip))
+  const id = memberIdOf(machine.name, machine.ip)
+  const members = memberListOf(site.k3s)
   return {
-    etcd: { id, member: 'voter', healthy: true, leader: voting[0] ?? null, raftIndex: 1, members },
+    etcd: {
+      id,
+      member: 'voter',
+      healthy: true,
+      leader: voting[0] ?? null,
+      raftIndex: site.k3s.writes,
+      members,
+    },
     peers: voting.filter((other) => other !== id),
   }
 }
@@ -71,6 +73,7 @@ export const siteSignatureOf = (site: K3sSite): string =>
     site.machines.map((machine) => [
       works(site, machine),
       machine.hasComeUp,
+      machine.etcdRecord?.index,
       machine.ip,
       machine.startedIp,
       machine.hasBrokenWorkload,
@@ -78,7 +81,7 @@ export const siteSignatureOf = (site: K3sSite): string =>
   ])
 
 export const factsOf = (site: K3sSite, machine: Machine): ToCoordinatorBody<'facts'> => {
-  const { facts, snapshots } = machine
+  const { facts, snapshots, etcdRecord } = machine
   const state = isActive(site, machine) ? 'active' : 'starting'
   const k3s = facts.k3s && isK3sUnitRunning(machine) ? ({ ...facts.k3s, state } as const) : facts.k3s
   const message = factsMessageOf({
@@ -92,7 +95,12 @@ export const factsOf = (site: K3sSite, machine: Machine): ToCoordinatorBody<'fac
   const isServing = isServer(machine) && works(site, machine)
   return {
     ...message,
-    facts: { ...message.facts, ...etcdFactsOf(site, machine), backupCopies: copiesFingerprintOf(machine) },
+    facts: {
+      ...message.facts,
+      ...etcdFactsOf(site, machine),
+      ...(etcdRecord && etcdRecord.incarnation === facts.claim?.incarnation && { etcdRecord }),
+      backupCopies: copiesFingerprintOf(machine),
+    },
     cluster: message.cluster && { ready: isServing, nodes: isServing ? 1 : null },
   } as ToCoordinatorBody<'facts'>
 }

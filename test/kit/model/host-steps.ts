@@ -84,8 +84,9 @@ const EFFECTS: Readonly<Record<string, Effect>> = {
     startK3s(machine, now)
     k3s.members.set(machine.name, machine.ip)
   },
-  'k3s.uninstall': ({ k3s, losses }, { name }) => {
-    if (k3s.volume.node === name) losses.push('shop/data')
+  'k3s.uninstall': ({ k3s, losses }, machine) => {
+    machine.etcdRecord = undefined
+    if (k3s.volume.node === machine.name) losses.push('shop/data')
   },
   'packages.upgrade': (_site, machine) => {
     if (machine.hasNewKernel)

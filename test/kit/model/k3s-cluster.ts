@@ -2,6 +2,7 @@
 import { FALLBACK_ROUTE, type ObservedNode, quorumOf } from '@drover/protocol'
 import { isK3sUnitRunning, type Machine } from './machine.ts'
 import { type ModelVolume, newVolume } from './volume.ts'
+import { type EtcdRecord, isSameJson } from '@drover/protocol'
 
 export type K3sCluster = {
   readonly nodes: Record<string, Omit<ObservedNode, 'name'>>
@@ -92,6 +93,25 @@ const recordWork = (machine: Machine, writes: number): void => {
   if (machine.facts.k3s?.current === true) machine.lastWorking = machine.facts
 }
 
+/** A member that joins at an address which another has had gets an ID of its own. */
+export const memberIdOf = (name: string, ip: string): string => `${ip}${name}`.replaceAll(/\D/g, '')
+
+export const memberListOf = ({ members }: K3sCluster): EtcdRecord['members'] =>
+  [...members].map(([name, ip]) => ({
+    id: memberIdOf(name, ip),
+    name: `${name}-00000001`,
+    peer: `https://${ip}:2380`,
+    learner: false,
+  }))
+
+const rememberMembers = (k3s: K3sCluster, machine: Machine): void => {
+  const { name, ip, facts, etcdRecord } = machine
+  const incarnation = facts.claim?.incarnation ?? 0
+  const members = memberListOf(k3s)
+  if (etcdRecord?.incarnation !== incarnation || !isSameJson(etcdRecord.members, members))
+    machine.etcdRecord = { incarnation, index: k3s.writes, id: memberIdOf(name, ip), members }
+}
+
 /** Lets the cluster accept a write, and the kubelets report. Nothing changes while the API is down. */
 export const advanceK3s = (site: K3sSite): void => {
   if (!isApiUp(site)) return
@@ -115,5 +135,6 @@ export const advanceK3s = (site: K3sSite): void => {
         ip,
       }
     recordWork(machine, k3s.writes)
+    if (isOnEtcd(machine)) rememberMembers(k3s, machine)
   }
 }

@@ -3,6 +3,7 @@ import type { FirewallRules, Order, OrderReport, SnapshotFact } from '@drover/pr
 import { makeScriptedHost } from '../coordinator/scripted-host.ts'
 import type { ScriptedHost } from '../coordinator/scripted-host-types.ts'
 import type { ClusterName } from './specs.ts'
+import type { EtcdRecord } from '@drover/protocol'
 
 /** Everything about a machine that can change, as plain data. */
 type MachineState = {
@@ -49,6 +50,8 @@ type MachineState = {
   hasComeUp: boolean
   /** The last of its cluster's writes that its datastore has. */
   lastWrite: number
+  /** The last member list that its etcd has given its Drover agent. */
+  etcdRecord: EtcdRecord | undefined
   certificatesEndAt: number
   renewedAt: number
   /** The steps that have begun and not ended. Like a journal, they survive a power cut. */
@@ -108,6 +111,7 @@ export const makeMachine = ({ name, ip, site, role }: Place, now: number, hostSe
   hasBrokenWorkload: false,
   hasComeUp: false,
   lastWrite: 0,
+  etcdRecord: undefined,
   certificatesEndAt: now + CERTIFICATE_LIFETIME_MS,
   renewedAt: 0,
   running: new Map(),

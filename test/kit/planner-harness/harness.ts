@@ -6,6 +6,7 @@ import type {
   HostFacts,
   HostId,
   HostView,
+  View,
   HostMeasurements,
   Progress,
   Request,
@@ -59,6 +60,8 @@ export type HarnessCluster = {
   open: HarnessOrder[]
   waiting: Record<string, Time>
   answered: Progress
+  /** What its servers remember of etcd's members. */
+  voters?: View['facts']['voters']
   apiSeenAt: Time
   apiUp: boolean
 }

@@ -10,6 +10,7 @@ import {
 } from '@drover/protocol'
 import { approvedRequests } from '../../../packages/coordinator/src/core/planner/requests.ts'
 import type { PlannerHarness, HarnessCluster, HarnessHost } from './harness.ts'
+import { withRememberedVoters } from '../builders/member.ts'
 
 /** Returns what other hosts report about a host, without its Node labels if the Node doesn't exist. */
 const peerReportsOf = (external: HostView['external']): HostView['external'] => {
@@ -58,6 +59,7 @@ export const reportHostFacts = (harness: PlannerHarness): void => {
     if (servers.length === 0) continue
     cluster.apiSeenAt = harness.now
     cluster.apiUp = servers.some((server) => isApiUp(cluster, server))
+    cluster.voters = withRememberedVoters(clusterViewOf(harness, cluster), harness.now).facts.voters
   }
 }
 
@@ -107,6 +109,7 @@ export const clusterViewOf = (harness: PlannerHarness, cluster: HarnessCluster):
     api: { value: cluster.apiUp ? 'up' : 'down', seenAt: cluster.apiSeenAt },
     answered: { value: cluster.answered, seenAt: harness.now },
     ...leaderIn(harness),
+    ...(cluster.voters && { voters: cluster.voters }),
   },
 })
 

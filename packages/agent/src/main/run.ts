@@ -7,6 +7,7 @@ import { type AgentConfig, readAgentConfig } from '../config.ts'
 import { createKubeApiPoller } from '../facts/read-cluster.ts'
 import { createHttpClient } from '../host/real/loopback.ts'
 import { createHostFactsReader } from '../facts/read-facts.ts'
+import { updateEtcdRecord } from '../facts/readers/etcd-record.ts'
 import { createStatefulReaders } from '../facts/readers/index.ts'
 import { createK3sDiagnosis } from '../health/diagnose-k3s.ts'
 import { startHealthMonitor } from '../health/health-monitor.ts'
@@ -222,7 +223,12 @@ const factSourcesOf = (
       read: createHostFactsReader({
         host,
         cluster,
-        readers: { ...readers, ...createStatefulReaders(Date.now), failoverGaps: failover.readGaps },
+        readers: {
+          ...readers,
+          ...createStatefulReaders(Date.now),
+          failoverGaps: failover.readGaps,
+          etcdRecord: () => updateEtcdRecord(host),
+        },
       }),
       stop,
     }

@@ -5,7 +5,11 @@ import {
   SMALL_SPEC,
   runStateOf,
 } from '@drover/test/kit/coordinator/drive.ts'
-import { connectHost, disconnectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import {
+  connectHost,
+  disconnectHost,
+  rememberEtcdMembers,
+} from '@drover/test/kit/coordinator/scripted-host.ts'
 import { failing, useHealth } from '@drover/test/kit/coordinator/use-health.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, describe, expect, it } from 'vitest'
@@ -120,6 +124,7 @@ describe('a cluster with three servers and an agent', () => {
   })
 
   it('a server without power shows unknown, not its last state, and a lost quorum names the restore', async () => {
+    rememberEtcdMembers(['node-1', 'node-3', 'node-4'].map(host))
     await api('POST /api/v1/clusters/home/snapshots')
     for (let round = 0; round < 3; round += 1) await pass()
     await cutPower('node-1')

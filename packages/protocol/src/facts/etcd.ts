@@ -3,6 +3,19 @@ import { EtcdIdSchema, MAX_ETCD_MEMBERS } from '../base/datastore.ts'
 import { defineFact, defineFactWithView } from './define-fact.ts'
 import type { DeepReadonly } from '../base/json.ts'
 
+const memberListSchema = () =>
+  z
+    .array(
+      z.strictObject({
+        id: EtcdIdSchema,
+        name: z.string().max(300).describe('empty until it was started'),
+        peer: z.string().max(300).describe('the URL at which the other members reach it'),
+        learner: z.boolean(),
+      }),
+    )
+    .max(MAX_ETCD_MEMBERS)
+    .readonly()
+
 const EtcdFactSchema = z.lazy(() =>
   z.strictObject({
     id: EtcdIdSchema.describe('of this member'),
@@ -10,17 +23,7 @@ const EtcdFactSchema = z.lazy(() =>
     healthy: z.boolean().describe('what etcd itself says of its health'),
     leader: EtcdIdSchema.nullable().describe('null: this member knows of none'),
     raftIndex: z.int().min(0),
-    members: z
-      .array(
-        z.strictObject({
-          id: EtcdIdSchema,
-          name: z.string().max(300).describe('empty until it was started'),
-          peer: z.string().max(300).describe('the URL at which the other members reach it'),
-          learner: z.boolean(),
-        }),
-      )
-      .max(MAX_ETCD_MEMBERS)
-      .readonly()
+    members: memberListSchema()
       .nullable()
       .describe('as this member sees them; null: it does not say, as a learner never does'),
     corrupt: z
@@ -64,6 +67,29 @@ export const etcdFact = defineFactWithView({
   schema: EtcdFactSchema.nullable(),
   bare: null,
   view: (reported): EtcdMember => (reported === null ? 'none' : toMemberState(reported)),
+})
+
+const EtcdRecordSchema = z.lazy(() =>
+  z.strictObject({
+    incarnation: z.int().min(0),
+    index: z
+      .int()
+      .min(0)
+      .describe("how much of etcd's log the member had applied when it first gave this list"),
+    id: EtcdIdSchema.describe('of this member'),
+    members: memberListSchema(),
+  }),
+)
+export type EtcdRecord = DeepReadonly<z.infer<typeof EtcdRecordSchema>>
+
+/**
+ * The last member list that the host's etcd has given, which it keeps on disk and reports while k3s is down.
+ * Drover agents before 0.42.0 have none.
+ */
+export const etcdRecordFact = defineFactWithView({
+  schema: z.lazy(() => EtcdRecordSchema.optional()),
+  bare: undefined,
+  view: (): undefined => undefined,
 })
 
 /** A member counts as voting even while etcd is out of space. */

@@ -12,7 +12,14 @@ import {
   podsUnreadyAfterUpgradeFact,
 } from './k3s.ts'
 import { k3sConfigFact, sysctlsFact, trustedCaFact } from './config.ts'
-import { etcdFact, etcdFullFact, etcdPeersFact, etcdStoppedFact, oldDatastoresFact } from './etcd.ts'
+import {
+  etcdFact,
+  etcdFullFact,
+  etcdPeersFact,
+  etcdRecordFact,
+  etcdStoppedFact,
+  oldDatastoresFact,
+} from './etcd.ts'
 import { failoverGapsFact } from './failover.ts'
 import { firewallFact } from './firewall.ts'
 import { healthFact } from './health.ts'
@@ -41,6 +48,7 @@ export const HOST_FACTS = {
   firewall: firewallFact,
   etcd: etcdFact,
   etcdFull: etcdFullFact,
+  etcdRecord: etcdRecordFact,
   etcdStopped: etcdStoppedFact,
   oldDatastores: oldDatastoresFact,
   peers: etcdPeersFact,

@@ -81,6 +81,11 @@ type ClusterFacts = {
   readonly api: 'down' | 'up'
   /** The ids of the requests that have been fulfilled, and the finished steps of a restore of volumes. */
   readonly answered: Progress
+  /**
+   * etcd's voters as the servers last knew them, also while etcd is down, for each incarnation of which a
+   * list is known. Null stands for a member that no known host has.
+   */
+  readonly voters: readonly { readonly incarnation: number; readonly hosts: readonly (HostId | null)[] }[]
   /** The server that is the etcd leader, or null if unknown. */
   readonly leader: HostId | null
   /** A voting server whose CA differs from another server's, or null if all report the same CA. */

@@ -42,6 +42,8 @@ export const DROVER_LAYOUT = {
   state: '/var/lib/drover',
   claim: '/var/lib/drover/claim.json',
   wasActive: '/var/lib/drover/k3s-was-active',
+  /** The last member list that this server's etcd has given. */
+  etcdRecord: '/var/lib/drover/etcd-members.json',
   /** The incarnation for which `etcd.stop` has stopped this host's member. */
   etcdStopped: '/var/lib/drover/etcd-stopped',
   /** Which workloads were ready in the snapshot that this server has last restored. */

@@ -48,6 +48,8 @@ export type EtcdStatus = {
   readonly learner: boolean
   readonly leader: string | null
   readonly raftIndex: number
+  /** How much of the log has taken effect on this member. */
+  readonly appliedIndex: number
   readonly revision: number
   readonly space: EtcdDatabaseSpace
   readonly corrupt?: readonly string[]
@@ -63,6 +65,7 @@ const StatusSchema = z.lazy(() =>
     isLearner: z.boolean().default(false),
     leader: EtcdIdSchema.default('0'),
     raftIndex: EtcdNumberSchema,
+    raftAppliedIndex: EtcdNumberSchema,
     dbSize: EtcdNumberSchema,
     dbSizeInUse: EtcdNumberSchema,
     dbSizeQuota: EtcdNumberSchema,
@@ -92,6 +95,7 @@ export const parseEtcdStatus = (text: string): EtcdStatus | null => {
     learner: isLearner,
     leader: leader === '0' ? null : leader,
     raftIndex,
+    appliedIndex: read.raftAppliedIndex,
     revision: header.revision,
     ...corruptionOf(errors),
     space: {

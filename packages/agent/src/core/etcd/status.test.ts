@@ -16,6 +16,7 @@ const status = (change: object = {}): string =>
     dbSizeQuota: '2147483648',
     leader: '11757004636526054976',
     raftIndex: '725',
+    raftAppliedIndex: '724',
     raftTerm: '2',
     downgradeInfo: {},
     ...change,
@@ -25,6 +26,7 @@ const EXPECTED = {
   learner: false,
   leader: '11757004636526054976',
   raftIndex: 725,
+  appliedIndex: 724,
   revision: 645,
   space: { used: 692_224, disk: 876_544, quota: 2_147_483_648, full: [] },
 }

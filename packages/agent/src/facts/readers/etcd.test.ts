@@ -1,10 +1,12 @@
-import { mkdirSync } from 'node:fs'
-import { HOST_FACTS } from '@drover/protocol'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { DROVER_LAYOUT, HOST_FACTS } from '@drover/protocol'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { fakeHostAt } from '@drover/test/contracts/step/step-case.ts'
 import { updateHostState } from '@drover/test/kit/fake-host/host-state.ts'
+import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
 import { expect, it } from 'vitest'
 import { readEtcdMemberFact } from './etcd.ts'
+import { updateEtcdRecord } from './etcd-record.ts'
 
 const fresh = createPreparedHostFactory()
 const OWN = '11757004636526054976'
@@ -94,4 +96,26 @@ it('makes no etcd requests on a host without a member', async () => {
   const requests: string[] = []
   expect(await readEtcdMemberFact(fakeHostAt(root, ({ url }) => (requests.push(url), null)))).toBeNull()
   expect(requests).toEqual([])
+})
+
+it("remembers etcd's last member list while that is down, until the host has another incarnation", async () => {
+  const root = await fresh('etcd.promote')
+  const host = withHostOverrides(fakeHostAt(root), { etcd: { members: async () => [ONE] } })
+  const down = withHostOverrides(host, { etcd: { members: async () => null } })
+  expect(await updateEtcdRecord(down)).toBeUndefined()
+  const record = await updateEtcdRecord(host)
+  expect(record).toEqual({ incarnation: 1, index: 7, id: OWN, members: [ONE] })
+  expect(await updateEtcdRecord(down)).toEqual(record)
+
+  const claim = `${root}${DROVER_LAYOUT.claim}`
+  writeFileSync(claim, readFileSync(claim, 'utf8').replace('"incarnation":1', '"incarnation":2'))
+  expect(await updateEtcdRecord(down)).toBeUndefined()
+})
+
+it("records no member list that has changed while etcd's index was read", async () => {
+  const lists = [[ONE], []]
+  const host = withHostOverrides(fakeHostAt(await fresh('etcd.promote')), {
+    etcd: { members: async () => lists.shift() ?? null },
+  })
+  expect(await updateEtcdRecord(host)).toBeUndefined()
 })

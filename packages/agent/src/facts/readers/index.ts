@@ -21,6 +21,7 @@ import type { FactReader } from './reader.ts'
 import { defaultRouteState } from '../../core/linux/default-route.ts'
 import { readClaim, readK3sInstallRecord } from '../../host/read/k3s-markers.ts'
 import { readDesiredServiceRoute, readRoutes } from '../../host/read/network.ts'
+import { readEtcdRecord } from './etcd-record.ts'
 
 /** A reader for each host fact in the protocol. */
 export type FactReaders = { readonly [K in SelfReportedFactName]: FactReader<K> }
@@ -42,6 +43,7 @@ export const FACT_READERS: FactReaders = {
   firewall: readFirewall,
   etcd: readEtcdMemberFact,
   etcdFull: readFullEtcd,
+  etcdRecord: readEtcdRecord,
   etcdStopped: readEtcdStopped,
   oldDatastores: readOldDatastores,
   peers: readReachableEtcdPeers,

@@ -10,7 +10,11 @@ import {
   LARGE_SPEC,
 } from '@drover/test/kit/coordinator/drive.ts'
 import { enableInspections } from '@drover/test/kit/coordinator/inspecting-host.ts'
-import { connectHost, disconnectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import {
+  connectHost,
+  disconnectHost,
+  rememberEtcdMembers,
+} from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, expect, it } from 'vitest'
 import { catchUpSkippedHosts, isCatchUpDue } from '../../automation/policies/catch-up.ts'
@@ -68,6 +72,8 @@ const changeRouter = async (off: readonly string[] = []): Promise<void> => {
 beforeEach(async () => {
   await fixture.approve(await fixture.forecast(LARGE_SPEC))
   await fixture.until('done')
+  rememberEtcdMembers(SERVERS.map(hostNamed))
+  await advanceOneSecond(fixture.coordinator, fixture.site)
 })
 
 it('the status names the move, and its plan stops all servers before it restores the newest log', async () => {

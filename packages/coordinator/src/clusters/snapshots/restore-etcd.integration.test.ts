@@ -6,7 +6,11 @@ import {
   runStateOf,
   advanceOneSecond,
 } from '@drover/test/kit/coordinator/drive.ts'
-import { connectHost, disconnectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import {
+  connectHost,
+  disconnectHost,
+  rememberEtcdMembers,
+} from '@drover/test/kit/coordinator/scripted-host.ts'
 import type { ScriptedHost } from '@drover/test/kit/coordinator/scripted-host-types.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, describe, expect, it } from 'vitest'
@@ -41,6 +45,7 @@ const disconnect = async (...names: string[]): Promise<void> => {
 beforeEach(async () => {
   await approve(await plan(LARGE_SPEC))
   await until('done')
+  rememberEtcdMembers(['node-1', 'node-3', 'node-4'].map(hostNamed))
   for (const name of ['node-1', 'node-3'])
     hostNamed(name).facts = { ...hostNamed(name).facts, snapshots: SNAPSHOT }
   await advanceOneSecond(fixture.coordinator, fixture.site)

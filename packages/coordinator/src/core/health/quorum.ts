@@ -1,7 +1,13 @@
 import type { CauseFix } from '@drover/protocol'
 import { APPLY, RESTORE_LATEST } from '@drover/protocol/health'
 import { formatNameList, utcTimeFormatter } from '@drover/protocol/summary'
-import { canRegainQuorum, countVoters, hasVote, type Quorum } from '../quorum/judge-quorum.ts'
+import {
+  canRegainQuorum,
+  countVoters,
+  hasVote,
+  mayHaveEveryWrite,
+  type Quorum,
+} from '../quorum/judge-quorum.ts'
 import { verdictOfFindings } from './finding-verdicts.ts'
 import type { ConditionInput, EvaluatedMember } from './input.ts'
 import {
@@ -70,7 +76,8 @@ const lostQuorumFix = (gone: readonly Absentee[], { hasRestorePoint, quorum }: C
   }
 }
 
-const describeVotes = ({ left, voters: { length: voters }, needed }: Quorum): string => {
+const describeVotes = ({ left, voters: { length: voters }, needed, areVotersKnown }: Quorum): string => {
+  if (!areVotersKnown) return 'no server knows which of them are its members'
   if (left >= needed) return 'etcd has no leader'
   // After a restore or a move, the other servers may have yet to join.
   if (voters === 1) return 'its only etcd member is down'
@@ -132,7 +139,7 @@ export const damagedDatastoreFix = (
       remedy: APPLY,
     }
   const unfit = countVoters(quorum, 'unfit')
-  if (unfit > 0 && quorum.voters.length - unfit >= quorum.needed)
+  if (unfit > 0 && mayHaveEveryWrite(quorum, quorum.voters.length - unfit))
     return { advice: 'first bring the other servers back, because they have every write' }
   return hasRestorePoint
     ? { remedy: RESTORE_LATEST }

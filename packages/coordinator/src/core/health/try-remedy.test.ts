@@ -35,7 +35,11 @@ const absenceOf = (states: string) => {
   }))
   return {
     cluster: 'home',
-    quorum: judgeQuorum(reports, null),
+    quorum: judgeQuorum(reports, {
+      seenAt: 0,
+      incarnation: 1,
+      members: reports.map(({ id }) => ({ host: id })),
+    }),
     members: [...members, { name: 'agent', role: 'agent', presence: 'lost' }],
     isBox: false,
     hasSnapshot: () => true,

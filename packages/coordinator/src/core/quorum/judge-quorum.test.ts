@@ -3,7 +3,7 @@ import { canRegainQuorum, isQuorumMoving, judgeQuorum } from './judge-quorum.ts'
 
 /**
  * Takes the servers a, b, c and so on. A suffix says that one has `moved`, is `joining`, has `old` data, was
- * `wiped` or `removed`, is `empty` after a new installation, or is declared `lost`.
+ * `wiped` or `removed`, or is `empty` after a new installation.
  */
 const serversOf = (states: string) =>
   states.split(' ').map((state, at) => {
@@ -15,8 +15,7 @@ const serversOf = (states: string) =>
       hasMoved: suffix === 'moved',
       isJoining: suffix === 'joining',
       isEmpty: suffix === 'empty',
-      isListed: suffix === 'removed' ? false : null,
-      isGivenUp: suffix === 'lost',
+      isRemoved: suffix === 'removed',
     }
   })
 
@@ -85,10 +84,10 @@ it.each([
 })
 
 it.each([
-  ['offline+lost offline down down', true],
-  ['offline+old down+joining down+joining', false],
-  ['offline+lost offline down down+joining', false],
-])('without a list, the connected ones of the servers %s can regain a quorum: %s', (states, expected) => {
+  ['offline offline down', true],
+  ['offline+wiped down', true],
+  ['offline offline unfit', false],
+])('without a list, the connected ones of the servers %s may regain a quorum: %s', (states, expected) => {
   expect(canRegainQuorum(judgeQuorum(serversOf(states), null))).toBe(expected)
 })
 
@@ -104,7 +103,7 @@ it.each([
   expect(isQuorumMoving(judgeQuorum(serversOf(states), listOf(list)))).toBe(expected)
 })
 
-it('counts an offline server whose last report predates the data that only joiners name', () => {
+it('allows for an offline server whose last report predates the data that only joiners name', () => {
   const quorum = judgeQuorum(serversOf('offline+old down+joining down+joining'), null)
-  expect([quorum.state, quorum.voters.map(({ host }) => host)]).toEqual(['unknown', ['a']])
+  expect([quorum.state, quorum.voters.map(({ host }) => host)]).toEqual(['unknown', ['a', 'b', 'c']])
 })

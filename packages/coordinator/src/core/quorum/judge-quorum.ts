@@ -15,15 +15,15 @@ export type ServerReport = {
   readonly hasMoved: boolean
   /** Its k3s has yet to come up with that data. */
   readonly isJoining: boolean
-  /** Its k3s is installed and stopped, and its disk has no datastore. */
+  /** Its k3s is stopped, and its disk has no datastore. */
   readonly isEmpty?: boolean
-  /** Whether etcd has it as a voter, if that is known without the whole list. */
-  readonly isListed: boolean | null
-  /** It was declared permanently lost, and its etcd member may have been removed since. */
-  readonly isGivenUp: boolean
+  /** Its data is in SQLite, so it is the cluster's only voter. */
+  readonly isOnSqlite?: boolean
+  /** Its own etcd has said that it is no member any more. */
+  readonly isRemoved?: boolean
 }
 
-/** etcd's member list, as a voter reported it. */
+/** etcd's member list, as a server reports or remembers it. */
 export type MemberList = {
   readonly seenAt: Time
   readonly incarnation: number
@@ -35,6 +35,25 @@ export type MemberList = {
     readonly isReached: boolean
   }[]
 }
+
+/**
+ * Where a list comes from. `index` is how far etcd's log had got, and `isCurrent` says that its server votes
+ * now.
+ */
+export type Provenance = Pick<MemberList, 'incarnation' | 'seenAt'> & {
+  readonly index: number
+  readonly isCurrent: boolean
+}
+
+/**
+ * Sorts the newest list first. Within an incarnation, a server that votes now has the present one. The others
+ * rank by their places in etcd's log, because a server that was off may report an old list last.
+ */
+export const compareEvidence = (a: Provenance, b: Provenance): number =>
+  b.incarnation - a.incarnation ||
+  Number(b.isCurrent) - Number(a.isCurrent) ||
+  (a.isCurrent ? 0 : b.index - a.index) ||
+  b.seenAt - a.seenAt
 
 /**
  * - `waiting`: it would vote if enough others did.
@@ -51,12 +70,17 @@ export type Quorum = {
   /** The newest that a server has. */
   readonly incarnation: number
   readonly standings: ReadonlyMap<HostId, Standing>
+  /**
+   * False if no server knows etcd's members. `voters` then has all that may be one, so `needed` may be too
+   * high.
+   */
+  readonly areVotersKnown: boolean
   readonly voters: readonly Voter[]
   readonly needed: number
   readonly voting: number
   /** The voters that vote, or only wait for the others. */
   readonly left: number
-  /** When etcd last listed its members. Null if the voters are the servers that have run with its data. */
+  /** When a server last reported etcd's members. Null if none has. */
   readonly listedAt: Time | null
 }
 
@@ -77,22 +101,20 @@ const standingOf = (server: ServerReport, listed: MemberList['members'][number] 
   return server.k3s === 'down' ? 'down' : 'waiting'
 }
 
-/** Without a list, a server counts once it has run. The stored report of an offline one may predate that. */
-const mayHaveVote = ({ k3s, incarnation, isJoining, isListed }: ServerReport, current: number): boolean => {
-  if (k3s === 'voting' && incarnation === current) return true
-  return (
-    isListed ??
-    (incarnation === null ? k3s === 'offline' && current > 0 : incarnation === current && !isJoining)
-  )
-}
-
-/** A successor joins only after the lost server's member is removed, so the two never both have a vote. */
-const assumedVotersOf = (servers: readonly ServerReport[], current: number): readonly ServerReport[] => {
-  const voters = servers.filter((server) => mayHaveVote(server, current))
-  // Only joiners report the newest data, so it is on a server whose last report predates that.
-  if (voters.length === 0 && current > 0) return servers.filter(({ k3s }) => k3s === 'offline')
-  const staying = servers.filter(({ isGivenUp }) => !isGivenUp)
-  return voters.length > staying.length ? voters.filter(({ isGivenUp }) => !isGivenUp) : voters
+/**
+ * Without a list, nothing says that a server has a vote. This only rules out those that can't have one. A
+ * server without a report of its data may have joined since, unless it is connected.
+ */
+const possibleVotersOf = (servers: readonly ServerReport[], newest: number): readonly ServerReport[] => {
+  const current = servers.filter(({ incarnation }) => incarnation === newest)
+  const onSqlite = current.filter(({ isOnSqlite }) => isOnSqlite)
+  if (onSqlite.length > 0) return onSqlite
+  // If only joiners have the newest data, its source is a server whose last report predates that.
+  const hasSource = current.some(({ isJoining }) => !isJoining)
+  return servers.filter(({ k3s, incarnation, isJoining, isEmpty, isRemoved }) => {
+    if (incarnation === newest) return !isRemoved && !(isJoining && isEmpty)
+    return k3s === 'offline' && newest > 0 && (incarnation === null || !hasSource)
+  })
 }
 
 export const countVoters = ({ voters }: Pick<Quorum, 'voters'>, ...standings: readonly Standing[]): number =>
@@ -101,12 +123,12 @@ export const countVoters = ({ voters }: Pick<Quorum, 'voters'>, ...standings: re
 export const hasVote = ({ voters }: Pick<Quorum, 'voters'>, id: HostId): boolean =>
   voters.some(({ host }) => host === id)
 
-const stateOf = (voters: readonly Voter[], hasLeader: boolean): Quorum['state'] => {
-  const needed = quorumOf(voters.length)
+const stateOf = (voters: readonly Voter[], needed: number, areVotersKnown: boolean): Quorum['state'] => {
   const count = (...standings: readonly Standing[]): number => countVoters({ voters }, ...standings)
   // A voter's report may be a few seconds older than another server's news that it is down.
-  if (hasLeader && voters.length - count('down', 'unfit', 'moved') >= needed) return 'held'
-  return count('silent') >= needed && count('waiting') === 0 ? 'unknown' : 'lost'
+  const isOutvoted = areVotersKnown && voters.length - count('down', 'unfit', 'moved') < needed
+  if (count('voting') > 0 && !isOutvoted) return 'held'
+  return count('silent') >= (areVotersKnown ? needed : 1) && count('waiting') === 0 ? 'unknown' : 'lost'
 }
 
 /** `known` is the newest list. On SQLite there is none, and the server is the only voter. */
@@ -115,7 +137,8 @@ export const judgeQuorum = (servers: readonly ServerReport[], known: MemberList 
   const list = known !== null && known.incarnation >= incarnation ? known : null
   const members =
     list?.members.filter(({ isLearner }) => !isLearner) ??
-    assumedVotersOf(servers, incarnation).map(({ id }) => ({ host: id, isReached: false }))
+    possibleVotersOf(servers, incarnation).map(({ id }) => ({ host: id, isReached: false }))
+  const areVotersKnown = list !== null || members.length <= 1
   const standings = new Map(
     servers.map((server): [HostId, Standing] => {
       const listed = list?.members.find(({ host }) => host === server.id)
@@ -129,14 +152,15 @@ export const judgeQuorum = (servers: readonly ServerReport[], known: MemberList 
     host,
     standing: (host && standings.get(host)) ?? standingOfAbsent(listed),
   }))
-  const state = stateOf(voters, countVoters({ voters }, 'voting') > 0)
   const needed = quorumOf(voters.length)
+  const state = stateOf(voters, needed, areVotersKnown)
   // A leader proves a quorum, even if old Drover agents don't report who is in it.
   const proved = state === 'held' ? needed : 0
   return {
     state,
     incarnation,
     standings,
+    areVotersKnown,
     voters,
     needed,
     voting: Math.max(proved, countVoters({ voters }, 'voting')),
@@ -146,11 +170,19 @@ export const judgeQuorum = (servers: readonly ServerReport[], known: MemberList 
 }
 
 /**
- * Whether the connected voters have every acknowledged write. Otherwise only the silent ones, or a snapshot,
- * can bring the cluster back.
+ * False only if the connected voters are known to lack acknowledged writes. Then only the silent ones, or a
+ * snapshot, can bring the cluster back. While the voters are unknown, any connected one may be the only one.
  */
 export const canRegainQuorum = (quorum: Quorum): boolean =>
-  quorum.state === 'held' || quorum.voters.length - countVoters(quorum, 'silent', 'unfit') >= quorum.needed
+  quorum.state === 'held' ||
+  mayHaveEveryWrite(quorum, quorum.voters.length - countVoters(quorum, 'silent', 'unfit'))
+
+export const mayHaveEveryWrite = ({ areVotersKnown, needed }: Quorum, voters: number): boolean =>
+  voters >= (areVotersKnown ? needed : 1)
+
+/** Returns how many voters are certain to have every acknowledged write between them. */
+export const votersWithEveryWrite = ({ areVotersKnown, needed, voters }: Quorum): number =>
+  areVotersKnown ? needed : voters.length
 
 /**
  * Whether too few voters are known to keep their address for a quorum. While there is one, a silent voter

@@ -9,7 +9,7 @@ import {
   SMALL_SPEC,
 } from '@drover/test/kit/coordinator/drive.ts'
 import { restartAsTakeover, restartCoordinatorWith } from '@drover/test/kit/coordinator/restore-backup.ts'
-import { connectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { connectHost, rememberEtcdMembers } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { type SiteFixture, useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it, vi } from 'vitest'
 import { writeArtifact } from '../../store/artifacts.ts'
@@ -53,6 +53,7 @@ describe('a recovered coordinator and a cluster of three servers', () => {
     // While node-1 votes, a majority is running.
     expect(await report()).toMatchObject({ lostClusters: [] })
     const [first] = fixture.site.hosts
+    rememberEtcdMembers(fixture.site.hosts.filter(({ facts }) => facts.etcd === 'voter'))
     first.facts = { ...first.facts, etcd: 'unhealthy' }
     await connect('node-1')
     expect(await report()).toMatchObject({

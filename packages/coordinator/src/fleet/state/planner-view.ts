@@ -23,6 +23,7 @@ import { hostMeasurementsOf } from './measured.ts'
 import { archOf, clusterOfHost, isCloned, isHostOnline, memberHostsOf, serverIdsIn } from './queries.ts'
 import type { FleetState, HostConnection } from './fleet-state.ts'
 import { type ClusterObservation, apiIn, observeCluster, nodeIn, nodeOf } from './observed-cluster.ts'
+import { knownMemberListsOf } from './quorum.ts'
 
 /** The hosts besides its members that a cluster's view or plan covers: all, none, or these. */
 export type HostScope = 'all' | 'members' | readonly HostId[]
@@ -72,11 +73,25 @@ export const buildPlannerView = (
     hosts: hosts as View['hosts'],
     facts: {
       ...apiIn(observation),
+      ...votersIn(state, options),
       ...leaderIn(state, roles),
       ...caFactsOf(ca, options.now),
       answered: { value: createProgress(), seenAt: options.now },
     },
   }
+}
+
+const votersIn = (
+  state: FleetState,
+  { cluster, now }: { readonly cluster: string; readonly now: Time },
+): Pick<View['facts'], 'voters'> => {
+  const row = state.clusters.get(cluster)
+  const lists = row?.resolved.etcd === undefined ? [] : knownMemberListsOf(state, row, now)
+  const value = lists.map(({ incarnation, members }) => ({
+    incarnation,
+    hosts: members.filter(({ isLearner }) => !isLearner).map(({ host }) => host ?? null),
+  }))
+  return lists[0] === undefined ? {} : { voters: { value, seenAt: lists[0].seenAt } }
 }
 
 /**

@@ -1,7 +1,7 @@
 // Collects what a cluster's quorum is judged by.
 import {
   DEFAULT_REPORTED_FACTS,
-  type EtcdFact,
+  type EtcdRecord,
   type HostId,
   isK3sRunning,
   isVotingByOwnReport,
@@ -10,7 +10,9 @@ import {
   type Time,
 } from '@drover/protocol'
 import {
+  compareEvidence,
   judgeQuorum,
+  type Provenance,
   type MemberList,
   type Quorum,
   type ServerReport,
@@ -27,30 +29,44 @@ import type { FleetState } from './fleet-state.ts'
 import { hasNewNodeAddress } from './new-addresses.ts'
 import { isHostOnline, serverHostsOf, serverIdsIn } from './queries.ts'
 
-type ReportedMember = NonNullable<EtcdFact['members']>[number]
-type ReportedList = Omit<MemberList, 'members'> & { readonly members: readonly ReportedMember[] }
+type ReportedMember = EtcdRecord['members'][number]
+
+type Evidence = Provenance & Pick<EtcdRecord, 'members'>
 
 export type KnownMemberList = Omit<MemberList, 'members'> & {
   readonly members: readonly (MemberList['members'][number] & ReportedMember)[]
 }
 
-/** k3s exits without a quorum, and its server then reports no list. */
-const lastListsOf = defineFeatureState(() => new Map<string, ReportedList>(), { onClusterDeleted: deleteKey })
+/** Drover agents before 0.42.0 report no list once k3s has exited, and a server may be wiped with its record. */
+const lastListsOf = defineFeatureState(() => new Map<string, Evidence>(), { onClusterDeleted: deleteKey })
 
-const listIn = ({ host, etcd: { members }, seenAt }: EtcdReport): readonly ReportedList[] =>
-  members === null ? [] : [{ members, seenAt, incarnation: host.facts?.value.facts.claim?.incarnation ?? 0 }]
-
-const newestListOf = (state: FleetState, { name }: ClusterRow, reports: readonly EtcdReport[]) => {
-  const ofVoters = reports.filter(({ etcd }) => isVotingByOwnReport(etcd))
-  const last = lastListsOf(state).get(name)
-  // The first list of the newest incarnation wins.
-  const [newest] = [
-    ...reports.filter(isCurrentVoter).flatMap(listIn),
-    ...[...ofVoters.flatMap(listIn), ...(last ? [last] : [])].toSorted((a, b) => b.seenAt - a.seenAt),
-    ...reports.flatMap(listIn),
-  ].toSorted((a, b) => b.incarnation - a.incarnation)
-  if (newest !== undefined) lastListsOf(state).set(name, newest)
-  return newest
+/** Returns all lists that a cluster's servers report or remember, the newest first. */
+const evidenceOf = (
+  state: FleetState,
+  cluster: ClusterRow,
+  reports: readonly EtcdReport[],
+): readonly Evidence[] => {
+  const running = reports.flatMap((report) => {
+    const {
+      host,
+      etcd: { members, raftIndex: index },
+      seenAt,
+    } = report
+    const incarnation = host.facts?.value.facts.claim?.incarnation ?? 0
+    const isCurrent = isCurrentVoter(report)
+    // A server's record has the exact place of the same list.
+    const isNeeded = isCurrent || host.facts?.value.facts.etcdRecord === undefined
+    return members !== null && isNeeded ? { members, index, incarnation, seenAt, isCurrent } : []
+  })
+  const remembered = serverHostsOf(state, cluster.resolved.roles).flatMap(({ facts }) => {
+    const { etcdRecord, claim } = facts?.value.facts ?? DEFAULT_REPORTED_FACTS
+    const isOwn = etcdRecord !== undefined && claim?.cluster === cluster.name
+    return isOwn ? { ...etcdRecord, seenAt: facts?.seenAt ?? 0, isCurrent: false } : []
+  })
+  const last = lastListsOf(state).get(cluster.name) ?? []
+  const all = [running, remembered, last].flat().toSorted(compareEvidence)
+  if (all[0]?.isCurrent === true) lastListsOf(state).set(cluster.name, { ...all[0], isCurrent: false })
+  return all
 }
 
 /** Returns the hosts that report an etcd of the cluster, although a restored database doesn't have them. */
@@ -63,33 +79,45 @@ const unrecordedServersOf = ({ hosts }: FleetState, { name, resolved }: ClusterR
 const configuredIpOf = ({ facts }: HostRow): string | undefined =>
   nodeIpFromConfig(facts?.value.facts.config?.text ?? '') ?? undefined
 
-/** Returns the newest member list that a server has reported, or null. */
-export const knownMemberListOf = (
+/** Returns the newest member list of each incarnation of which one is known, the newest first. */
+export const knownMemberListsOf = (
   state: FleetState,
   cluster: ClusterRow,
   now: Time,
-): KnownMemberList | null => {
+): readonly KnownMemberList[] => {
   const { resolved } = cluster
   const reports = etcdReportsOf(state, cluster, now)
-  const list = newestListOf(state, cluster, reports)
   const hostOf = ({ id, name, peer }: ReportedMember): HostId | undefined => {
-    const owner = reports.find(({ etcd }) => etcd.id === id)?.host.id
+    const owner =
+      reports.find(({ etcd }) => etcd.id === id)?.host ??
+      serverHostsOf(state, resolved.roles).find(({ facts }) => facts?.value.facts.etcdRecord?.id === id)
+    if (owner !== undefined) return owner.id
     const server =
       serverNamedLike(state, resolved, name) ??
       serverIdsIn(resolved.roles).find((one) => isPeerAt(peer, resolved.node[one]?.ip)) ??
       unrecordedServersOf(state, cluster).find((host) => isPeerAt(peer, configuredIpOf(host)))?.id
     // A server that reports another ID has joined again, so the member is no longer its own.
-    return owner ?? (reports.some(({ host }) => host.id === server) ? undefined : server)
+    return reports.some(({ host }) => host.id === server) ? undefined : server
   }
-  if (list === undefined) return null
-  const members = list.members.map((member) => ({
-    ...member,
-    host: hostOf(member),
-    isLearner: member.learner,
-    isReached: isReachableByEtcdPeers(reports, member.id) === true,
-  }))
-  return { ...list, members }
+  return evidenceOf(state, cluster, reports)
+    .filter((list, at, all) => list.incarnation !== all[at - 1]?.incarnation)
+    .map(({ incarnation, seenAt, members }) => ({
+      incarnation,
+      seenAt,
+      members: members.map((member) => ({
+        ...member,
+        host: hostOf(member),
+        isLearner: member.learner,
+        isReached: isReachableByEtcdPeers(reports, member.id) === true,
+      })),
+    }))
 }
+
+export const knownMemberListOf = (
+  state: FleetState,
+  cluster: ClusterRow,
+  now: Time,
+): KnownMemberList | null => knownMemberListsOf(state, cluster, now)[0] ?? null
 
 const isRemoved = ({ health }: ReportedFacts): boolean => health?.k3s?.reason === 'MemberRemoved'
 
@@ -120,8 +148,8 @@ const reportOf = (host: HostRow, resolved: ClusterRow['resolved'], isFresh: bool
     hasMoved: hasNewNodeAddress(resolved, host),
     isJoining: facts.k3s?.wasActive !== true,
     isEmpty: !isK3sRunning(facts.k3s) && facts.k3s?.datastore === undefined,
-    isListed: isRemoved(facts) ? false : null,
-    isGivenUp: resolved.lost?.[host.id] !== undefined,
+    isOnSqlite: facts.k3s?.datastore === 'sqlite',
+    isRemoved: isRemoved(facts),
   }
 }
 

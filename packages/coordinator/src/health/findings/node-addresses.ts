@@ -136,7 +136,7 @@ export const findMissingNodeAddresses = (
   const messageOf = ({ row, args, why = hold }: LostAddress): Message => {
     const found = obstacleOf(row.id)
     const obstacle =
-      found?.code === 'finding.move-minority'
+      found?.code === 'finding.move-minority' || found?.code === 'finding.move-unknown'
         ? (findReconnectingServers(state, cluster, now) ?? found)
         : found
     if (obstacle !== undefined)

@@ -43,7 +43,7 @@ const runningStepsByHost = ({ orders }: FleetState, cluster: string): ReadonlyMa
  */
 export const votingStatusOf = (observed: ObservedCluster): ClusterOverview['votes'] => {
   const { state, row, view, now } = observed
-  const { voters, voting, needed, state: verdict } = quorumOfCluster(state, row, now)
+  const { voters, voting, needed, state: verdict, areVotersKnown } = quorumOfCluster(state, row, now)
   const isExcused = (host: HostId): boolean =>
     state.live.get(host)?.online === true
       ? hasActiveRun(observed) || isAbsenceExpected(state, host, now)
@@ -53,7 +53,7 @@ export const votingStatusOf = (observed: ObservedCluster): ClusterOverview['vote
     of: voters.length,
     up: Math.max(voting, up.length),
     needed: Math.min(voters.length, needed),
-    ...(verdict === 'unknown' && { unknown: true }),
+    ...((verdict === 'unknown' || (verdict === 'lost' && !areVotersKnown)) && { unknown: true }),
   }
 }
 

@@ -82,14 +82,14 @@ export const etcdView = (state: FleetState, cluster: ClusterRow, now: number): E
       healthy: own.healthy ?? (isReached || null),
     }
   })
-  const { voters, voting, needed, state: verdict } = quorumOfCluster(state, cluster, now)
+  const { voters, voting, needed, state: verdict, areVotersKnown } = quorumOfCluster(state, cluster, now)
   return {
     members: members.toSorted((a, b) => compareNames(a.host ?? a.name, b.host ?? b.name)),
     voters: voters.length,
     healthy: voting,
     quorum: needed,
     tolerates: Math.max(0, voting - needed),
-    ...(verdict === 'unknown' && { unknown: true }),
+    ...((verdict === 'unknown' || (verdict === 'lost' && !areVotersKnown)) && { unknown: true }),
     ...timing,
   }
 }

@@ -125,6 +125,10 @@ export const NETWORK_MESSAGES = {
     text: '{host} was to leave {cluster}, and stays, because the cluster continues from its data',
     fix: "if the spec doesn't select it, remove it afterwards with drover apply {cluster}",
   },
+  'finding.move-unknown': {
+    text: "no server of {cluster} knows etcd's members, so all that may be one must take part in a move to the new addresses: {why}",
+    fix: 'bring them back, and plan again',
+  },
   'finding.move-minority': {
     text: 'only {have} of the {servers|server} of {cluster} can take part in a move to the new addresses, and it takes {quorum} to keep every acknowledged write: {why}',
     fix: 'bring the others back, and plan again',

@@ -4,6 +4,7 @@ import { type Member, membersOf, firstServerOf } from './members.ts'
 import { incarnationOf } from './host-state.ts'
 import { isOfflinePastGrace } from './membership.ts'
 import { isReachable } from './freshness.ts'
+import { recordedVotersOf } from './planned-quorum.ts'
 
 /**
  * True for a server, other than the first, whose cluster membership record and any etcd data date from before
@@ -59,11 +60,12 @@ export const unreachableOldMembersOf = (
   const away = preRestoreMembersOf(input).filter(
     (server) => !skipped.has(server.id) && !isReachable(input, server),
   )
-  const members = membersOf(input, 'server').filter(
-    ({ own: { claim } }) => claim?.cluster === input.spec.cluster,
-  ).length
-  const quorum = quorumOf(members)
-  return { away, members, quorum, couldFormQuorum: away.length >= quorum }
+  const voters = recordedVotersOf(input, Math.max(0, ...away.map(incarnationOf)))
+  // Without a list, any of them may have been the only member.
+  if (voters === undefined) return { away, members: away.length, quorum: 1, couldFormQuorum: away.length > 0 }
+  const quorum = quorumOf(voters.length)
+  const votes = away.filter(({ id }) => voters.includes(id)).length
+  return { away, members: voters.length, quorum, couldFormQuorum: votes >= quorum }
 }
 
 /**

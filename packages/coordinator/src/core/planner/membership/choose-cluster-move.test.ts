@@ -152,7 +152,7 @@ it("a move isn't repeated if servers that only etcd lists could keep a quorum", 
 
 it.each([
   { third: 'a member', wasActive: true, leaving: [], moves: false },
-  { third: 'joining', wasActive: false, leaving: [], moves: true },
+  { third: 'joining', wasActive: false, leaving: [], listed: 'learner', moves: true },
   { third: 'leaving', wasActive: true, leaving: [hostIdOf('c')], moves: false },
   { third: 'removed', wasActive: true, leaving: [hostIdOf('c')], listed: 'none', moves: true },
 ])(

@@ -9,7 +9,7 @@ import {
   type RaftPosition,
   type ResolvedConfig,
 } from '@drover/protocol'
-import { hasVote, type Quorum } from '../../quorum/judge-quorum.ts'
+import { hasVote, votersWithEveryWrite, type Quorum } from '../../quorum/judge-quorum.ts'
 import { serverIdsOf } from '../cluster-state/members.ts'
 import { hostNameOf } from '../cluster-state/names.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
@@ -48,7 +48,7 @@ const refuseMinority = (input: Input, logs: readonly ServerLog[]): ClusterMove =
   const missing = quorum.voters.filter(({ host }) => logs.every(({ id }) => id !== host))
   const servers = serverIdsOf(previous.roles)
   const onto = logs[0]?.id ?? servers.find((id) => view.hosts[id]?.online.value === true)
-  const message = createMessage('finding.move-minority', {
+  const message = createMessage(quorum.areVotersKnown ? 'finding.move-minority' : 'finding.move-unknown', {
     cluster: input.spec.cluster,
     have: quorum.voters.length - missing.length,
     servers: quorum.voters.length,
@@ -92,7 +92,10 @@ export const chooseClusterMove = (
         compareRaftPositions(b.log, a.log) ||
         Number(b.id === previous.seed) - Number(a.id === previous.seed),
     )
-    .find((source) => coveredBy(source).filter((id) => hasVote(quorum, id)).length >= quorum.needed)
+    .find(
+      (source) =>
+        coveredBy(source).filter((id) => hasVote(quorum, id)).length >= votersWithEveryWrite(quorum),
+    )
   if (newest === undefined) return refuseMinority(input, logs)
   const servers = coveredBy(newest)
   // A server that already had this number would count as moved.
