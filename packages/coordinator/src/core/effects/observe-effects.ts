@@ -18,6 +18,10 @@ export const findUndeliveredEffects = (
   // An evacuation and a recovery choose new hosts themselves, and have their own checks.
   const { volumes: requested = [], objects } = volumeRestoreRequestOf(input)?.params ?? {}
   const volumes = new Map(requested.map((item) => [claimNameOf(item.claim), item]))
+  // A host may pass through another version on its way.
+  const finalVersions = new Map(
+    effects.flatMap(({ kind, host, to }) => (kind === 'k3s-version' ? [[host, to]] : [])),
+  )
 
   return effects.filter(({ kind, host, name = '', to }) => {
     if (kind === 'restore-snapshot') return !isSnapshotRestored(input)
@@ -35,7 +39,7 @@ export const findUndeliveredEffects = (
     const member = host && members.get(host)
     if (member === undefined || isSkippableOfflineAgent(input, member)) return false
     if (input.resolved.lost?.[member.id] !== undefined) return false
-    if (kind === 'k3s-version') return runningVersionOf(member) !== to
+    if (kind === 'k3s-version') return to === finalVersions.get(host) && runningVersionOf(member) !== to
     if (kind === 'join' || kind === 'role') return member.own.k3s?.role !== to
     if (kind === 'wipe' || kind === 'evacuate-and-wipe') return member.own.k3s !== null
     return false

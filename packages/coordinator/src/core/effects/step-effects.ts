@@ -25,8 +25,9 @@ import { claimNameOf } from '@drover/protocol/volumes'
 type Observed = {
   readonly input: PlannerInput
   readonly earlier: readonly ApprovedConfig[]
-  /** The k3s version that the steps install, by host. */
+  /** The k3s versions that the earlier steps have installed, and have started, by host. */
   readonly installed: ReadonlyMap<HostId, string>
+  readonly started: ReadonlyMap<HostId, string | undefined>
 }
 
 export const effectsOfSteps = (
@@ -34,10 +35,16 @@ export const effectsOfSteps = (
   input: PlannerInput,
   earlier: readonly ApprovedConfig[] = [],
 ): readonly Effect[] => {
-  const installed = new Map(
-    actions.flatMap(({ kind, host, params }) => (kind === 'binary.install' ? [[host, params.version]] : [])),
-  )
-  return actions.flatMap((action) => effectsOfStep(action, { input, earlier, installed }))
+  const installed = new Map<HostId, string>()
+  const started = new Map<HostId, string | undefined>()
+  return actions.flatMap((action) => {
+    const { kind, host, params } = action
+    const effects = effectsOfStep(action, { input, earlier, installed, started })
+    if (kind === 'binary.install') installed.set(host, params.version)
+    if (kind === 'k3s.start')
+      started.set(host, installed.get(host) ?? input.view.hosts[host]?.own.binary?.version)
+    return effects
+  })
 }
 
 /** The steps that only set up one part of a host, with what people call that part. */
@@ -85,17 +92,23 @@ const effectsOfStep = (action: Action, observed: Observed): readonly Effect[] =>
   return name === undefined ? [] : [{ kind: 'configure', host, name }]
 }
 
-/** A start runs whichever binary is on the disk by then, even one that an earlier run has downloaded. */
+/**
+ * A start runs whichever binary is on the disk by then, even one that an earlier run has downloaded. A host
+ * that moves before its upgrade therefore starts twice, perhaps with two new versions.
+ */
 const effectsOfStart = (
   { host, params }: ActionOfKind<'k3s.start'>,
-  { input, installed }: Observed,
+  { input, installed, started }: Observed,
 ): readonly Effect[] => {
   const own = input.view.hosts[host]?.own
-  if (own?.k3s?.wasActive !== true) return [{ kind: 'join', host, to: params.role }]
-  const effects: Effect[] = [{ kind: isK3sRunning(own.k3s) ? 'restart' : 'start', host }]
-  if (own.k3s.role !== params.role) effects.push({ kind: 'role', host, to: params.role })
-  const from = runningVersionOf({ own })
-  const to = installed.get(host) ?? own.binary?.version
+  const effects: Effect[] = []
+  if (own?.k3s?.wasActive === true) {
+    effects.push({ kind: isK3sRunning(own.k3s) ? 'restart' : 'start', host })
+    if (own.k3s.role !== params.role) effects.push({ kind: 'role', host, to: params.role })
+  } else effects.push({ kind: 'join', host, to: params.role })
+  // A host that joins again has run a version too.
+  const from = started.get(host) ?? (own && runningVersionOf({ own })) ?? own?.k3s?.runs
+  const to = installed.get(host) ?? own?.binary?.version
   if (from !== undefined && to !== undefined && from !== to)
     effects.push({ kind: 'k3s-version', host, from, to })
   return effects
