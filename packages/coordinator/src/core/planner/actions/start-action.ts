@@ -168,15 +168,17 @@ export const startK3sAction = (input: PlannerInput, member: Member, restart: boo
 /**
  * True if an agent waits for its restart batch although its k3s is still starting. A k3s agent may exit when
  * its server restarts. Restarting such agents at once would upgrade them all together, without a canary or
- * batches.
+ * batches. One whose server has a new address would never get any further without its restart.
  */
 const awaitsTurnWhileStarting = (input: PlannerInput, member: Member): boolean =>
-  isSkippableOfflineAgent(input, member) || (member.role === 'agent' && hasPendingUpgrade(member))
+  isSkippableOfflineAgent(input, member) ||
+  (member.role === 'agent' && hasPendingUpgrade(member)) ||
+  hasOutdatedSharedSettings(input, member)
 
 /**
  * True if k3s has run on the host since the last restore and needs a repair, or has outdated settings or
  * certificates. Outdated settings and certificates are ignored while k3s is still starting, except on an
- * agent that is offline or about to be upgraded.
+ * agent that is offline, is about to be upgraded, or inherits new settings.
  */
 export const needsRestart = (input: PlannerInput, member: Member): boolean => {
   const { k3s } = member.own
