@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, utimesSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { HostIdSchema, K3S_LAYOUT, type StepParams, type TypedOrder } from '@drover/protocol'
 import { executeStepOnFakeHost } from '@drover/test/contracts/step/execute-order.ts'
@@ -391,6 +391,21 @@ describe('k3s.start', () => {
     })
     const host = withHostOverrides(real, { units: { state } })
     expect(await executeStepOnFakeHost({ root, order: order(), host })).toMatchObject({ type: 'DONE' })
+  })
+
+  it("records that k3s has run, also while its unit hasn't yet", async () => {
+    const root = await fresh('k3s.start')
+    const marker = `${root}/var/lib/drover/k3s-was-active`
+    const real = fakeHostAt(root)
+    let isUp = false
+    const state = async (name: string) => {
+      const unit = await real.units.state(name)
+      if (!isUp) rmSync(marker, { force: true })
+      isUp ||= unit.active === 'active'
+      return unit
+    }
+    await executeStepOnFakeHost({ root, order: order(), host: withHostOverrides(real, { units: { state } }) })
+    expect([isUp, existsSync(marker)]).toEqual([true, true])
   })
 
   it('restarts k3s once for changed settings, and not at all for unchanged ones', async () => {

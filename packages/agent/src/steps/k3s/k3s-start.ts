@@ -86,6 +86,8 @@ const apply = async (host: HostWriter, context: Context): Promise<{ seconds: num
     await recoverAndRestart(host, context, error)
     await awaitStart(host, context)
   }
+  // A k3s agent's unit may create this only minutes after it is up, and a reboot may come first.
+  if (!(await host.files.has(HOST_PATHS.wasActive))) await host.files.write(HOST_PATHS.wasActive, '', 0o644)
   await finishMove(host, context)
   await saveTokenList(host, isFirst)
   await cleanUpOldFlannelBackend(host, isOtherFlannel)
