@@ -14,6 +14,7 @@ import { repeatingUpkeepOf } from '../../fleet/state/repeating-upkeep.ts'
 import { continuedDownloadsOf, preparationsOf, stoppedDownloadOf } from '../../hosts/releases/preparations.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { RunRow } from '../../store/runs.ts'
+import { hasWaitedInVain } from '../../core/run/open-runs.ts'
 
 /** Once a box is back, starts the time limits of its waits again. */
 const restartWaits = async (context: CommitDeps, row: ClusterRow): Promise<void> => {
@@ -46,7 +47,8 @@ type Repeats = { readonly run: string; count: number; dueAt: Time | null }
 const repeatsOf = defineFeatureState(() => new Map<string, Repeats>(), { onClusterDeleted: deleteKey })
 
 /** Starts the delay of upkeep that has just stopped at a harmless step, and returns whether it is over. */
-const isRepeatDue = ({ state, now }: CommitDeps, { id, cluster }: RunRow): boolean => {
+const isRepeatDue = ({ state, now }: CommitDeps, run: RunRow): boolean => {
+  const { id, cluster } = run
   const known = repeatsOf(state).get(cluster)
   if (repeatingUpkeepOf(state, cluster) === null) {
     if (known !== undefined) known.dueAt = null
@@ -58,12 +60,15 @@ const isRepeatDue = ({ state, now }: CommitDeps, { id, cluster }: RunRow): boole
     repeats.dueAt = now() + repeatDelayOf(repeats.count)
     repeats.count += 1
   }
-  return now() >= repeats.dueAt && mayGoAhead(state, cluster, 'upkeep')
+  // Waiting again for the same thing would only hide the alert, and hold a person's commands.
+  const { actions = [], waits = [] } = state.plans.get(cluster) ?? {}
+  const isStillWaiting = hasWaitedInVain(run) && actions.length === 0 && waits.length > 0
+  return now() >= repeats.dueAt && !isStillWaiting && mayGoAhead(state, cluster, 'upkeep')
 }
 
 /**
  * Continues a run that has stopped only for a shutdown, its box's absence or a download, once that is over,
- * and automatic upkeep whose harmless step has failed, after a delay.
+ * and automatic upkeep whose harmless step has failed or whose wait is over, after a delay.
  */
 export const continueStoppedRun = async (context: CommitDeps, row: ClusterRow): Promise<void> => {
   const { state } = context

@@ -66,17 +66,14 @@ export const yieldTo = <R extends YieldingRun>(run: R, kind: RunKind, hosts: rea
   return { ...run, state: isRunActive(run) ? { kind: 'waiting' } : run.state, changedHosts }
 }
 
-const WAIT_CAUSES: readonly unknown[] = ['wait', 'offline']
+export const hasWaitedInVain = ({ state }: Pick<Run, 'state'>): boolean =>
+  state.kind === 'asking' && (state.cause === 'wait' || state.cause === 'offline')
 
 type KindOfRun = Run & { readonly kind: RunKind }
 
 /** Whether a run goes on once one of this kind is done. That may repair what it has waited for in vain. */
 export const continuesAfter = (run: KindOfRun, kind: RunKind): boolean =>
-  isRunActive(run) ||
-  (run.state.kind === 'asking' &&
-    WAIT_CAUSES.includes(run.state.cause) &&
-    configuresHosts(kind) &&
-    !destroysData(run.kind))
+  isRunActive(run) || (hasWaitedInVain(run) && configuresHosts(kind) && !destroysData(run.kind))
 
 /** Returns an open run as it is once one in front of it has ended. It mustn't finish what was given up there. */
 export const afterRunInFront = (run: KindOfRun, { id, kind, state }: KindOfRun): Run => {

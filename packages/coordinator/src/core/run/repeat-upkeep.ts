@@ -3,19 +3,23 @@ import { HOUR_MS, isStepKind, type MessageCode, MINUTE_MS, type Ms, type Run } f
 import { isDisruptive } from '../planner/actions/action.ts'
 import { stepDefinitionOf } from '../planner/step-of.ts'
 import type { RunOrigin } from './purpose.ts'
+import { hasWaitedInVain } from './open-runs.ts'
 
 const STEP_FAILURES: readonly MessageCode[] = ['run.asks.again', 'order.failed', 'order.refused']
 
 /**
- * Whether a run is automatic upkeep that has stopped at a harmless step. Continuing repeats every step that
- * has failed, so each of those must be harmless too.
+ * Whether a run is upkeep that has stopped at a harmless step or a wait. Continuing repeats every step that
+ * has failed, so each of those must be harmless too. `hasUpkeepLeft`: a person's run has taken over a move or
+ * a replacement, which no policy would start again.
  */
 export const repeatsByItself = (
   { origin, state, attempts }: Pick<Run, 'state' | 'attempts'> & { readonly origin: RunOrigin },
   paramsOf: (actionKey: string) => unknown,
+  hasUpkeepLeft = false,
 ): boolean => {
-  if (origin !== 'repair' && origin !== 'follow-addresses') return false
-  if (state.kind !== 'asking' || !STEP_FAILURES.includes(state.said.code)) return false
+  if (origin !== 'repair' && origin !== 'follow-addresses' && !hasUpkeepLeft) return false
+  if (state.kind !== 'asking') return false
+  if (!STEP_FAILURES.includes(state.said.code) && !hasWaitedInVain({ state })) return false
   return Object.entries(attempts).every(([key, { done, failed }]) => {
     const [kind = ''] = key.split('@', 1)
     const isFailing = failed > 0 && (done === 0 || kind === state.said.args['kind'])

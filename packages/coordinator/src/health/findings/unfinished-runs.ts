@@ -4,7 +4,7 @@ import { awaitsPerson } from '../../core/run/activity.ts'
 import { isRunInterrupted } from '../../core/run/run.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { recentRunsOf } from '../../fleet/state/queries.ts'
-import { repeatingUpkeepOf } from '../../fleet/state/repeating-upkeep.ts'
+import { isMoveUnfinished, repeatingUpkeepOf } from '../../fleet/state/repeating-upkeep.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 
 /** Reports the unfinished runs besides the one in front, which the status shows by itself. */
@@ -25,11 +25,9 @@ export const findRunsBeneath = (state: FleetState, { name }: ClusterRow): readon
 export const findUnfinishedUpkeep = (state: FleetState, { name }: ClusterRow): readonly Finding[] => {
   const run = repeatingUpkeepOf(state, name)
   if (run === null) return []
-  return [
-    notice(run.origin === 'repair' ? 'finding.repair-unfinished' : 'finding.address-move-unfinished', {
-      run: run.id,
-    }),
-  ]
+  const isMove =
+    run.origin === 'follow-addresses' || (run.origin !== 'repair' && isMoveUnfinished(state, name))
+  return [notice(isMove ? 'finding.address-move-unfinished' : 'finding.repair-unfinished', { run: run.id })]
 }
 
 /** Some hosts may still run pods from before the restore, and claims may have the snapshot's older volumes. */

@@ -68,11 +68,11 @@ export const RECOVERY_MESSAGES = {
     ...fix`nothing to do; to end it instead: ${CANCEL}`,
   },
   'finding.repair-unfinished': {
-    text: 'the replacement of a dead server is unfinished: run {run} continues by itself within an hour',
+    text: 'the replacement of a dead server is unfinished: run {run} continues by itself once it can',
     fix: NO_ACTION,
   },
   'finding.address-move-unfinished': {
-    text: 'the move to a new address is unfinished: run {run} continues by itself within an hour',
+    text: 'the move to a new address is unfinished: run {run} continues by itself once it can',
     fix: NO_ACTION,
   },
   'finding.run-stopped': {

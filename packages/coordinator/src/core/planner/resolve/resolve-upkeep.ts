@@ -42,6 +42,13 @@ const isMoving = ({ before, after }: Change, member: Member): boolean => {
   )
 }
 
+/** A person's plan may take the place of a repair whose new server has yet to join. */
+const isReplacing = ({ before: { resolved }, goal }: Change, member: Member): boolean =>
+  !goal.isUnfinished &&
+  resolved.roles[member.id] === 'server' &&
+  !hasRun(member) &&
+  Object.values(resolved.lost ?? {}).some(({ role }) => role === 'server')
+
 const isClusterMoving = ({ before, after }: Change): boolean =>
   after.resolved.move !== undefined && after.resolved.incarnation > before.resolved.incarnation
 
@@ -67,6 +74,7 @@ const hostsOf = (change: Change, isJoinUrlGone: boolean): readonly Member[] => {
   const hosts = membersOf(after).filter(
     (member) =>
       isMoving(change, member) ||
+      isReplacing(change, member) ||
       before.resolved.upkeep?.hosts.includes(member.id) === true ||
       (goal.isUpkeepAlone &&
         (!Object.hasOwn(before.resolved.roles, member.id) || leavesFirst(change, member))) ||
