@@ -17,6 +17,7 @@ const siteOf = (servers: string) => {
     const facts = {
       ...DEFAULT_REPORTED_FACTS,
       etcd,
+      claim: { cluster: 'home', incarnation: 1 },
       k3s: { wasActive: true, role: 'server', incarnation: 1, state: isUp ? 'active' : is },
     }
     state.hosts.set(id, {
@@ -52,6 +53,12 @@ it.each(['starting silent silent', 'starting stopped silent'])(
     ])
   },
 )
+
+it("findLostQuorum gives no count if no server knows etcd's members", () => {
+  expect(findingsFor('starting stopped stopped')).toEqual([
+    "cluster home accepts no writes, and no server knows etcd's members, so Drover can't tell which of these it needs: s2, s3",
+  ])
+})
 
 it.each(['votes silent silent', 'silent silent silent', 'starting starting silent', 'stopped'])(
   "findLostQuorum reports nothing, for lack of evidence, when the servers' states are: %s",

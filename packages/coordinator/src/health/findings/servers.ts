@@ -115,6 +115,8 @@ export const findLostQuorum = (
     standing === 'voting' || standing === 'waiting' ? [] : (host ?? []),
   )
   const names = missing.map((id) => hostNameOf(state, id)).toSorted(compareNames)
+  if (!quorum.areVotersKnown)
+    return [warning('finding.voters-unknown', { cluster: name, hosts: names.join(', ') }, missing)]
   const args = {
     cluster: name,
     left,

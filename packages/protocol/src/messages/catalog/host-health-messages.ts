@@ -53,6 +53,11 @@ export const HOST_HEALTH_MESSAGES = {
     ...orElse`; if they're permanently lost, run ${RESTORE_WITHOUT}`,
     condition: { type: 'EtcdQuorum' },
   },
+  'finding.voters-unknown': {
+    text: "cluster {cluster} accepts no writes, and no server knows etcd's members, so Drover can't tell which of these it needs: {hosts}",
+    fix: 'bring them back. Drover resets nothing',
+    condition: { type: 'EtcdQuorum' },
+  },
 
   // Repairing what was changed outside Drover.
   'step.etcd.discard': 'stop k3s, which has lost its etcd data',
