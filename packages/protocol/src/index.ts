@@ -103,6 +103,7 @@ export {
   renderReleaseChecksums,
 } from './backups/host-copies.ts'
 export { type BackupHosts, type BackupHostsBody } from './resources/backup-hosts.ts'
+export { type AppliedRevision, AppliedRevisionSchema } from './k3s/applied-revision.ts'
 export { NO_CLUSTER, OrderSchema, type Order, type TypedOrder, toTypedOrder } from './steps/order.ts'
 export { type Datastore, MAX_ETCD_MEMBERS } from './base/datastore.ts'
 export {
@@ -203,6 +204,7 @@ export {
   restartRelevantConfig,
   serverUrlFromConfig,
   nodeIpFromConfig,
+  nodeNameFromConfig,
   withoutJoinSettings,
 } from './k3s/config.ts'
 export {

@@ -55,6 +55,7 @@ export const FORGED_FACTS: {
   ],
   fallbackLink: () => true,
   etcdRecord: () => ({ incarnation: 1, index: 10 ** 9, id: '1', members: [] }),
+  revision: () => ({ number: 1000, digest: '0'.repeat(16) }),
   etcdStopped: () => 2,
   oldDatastores: () => ['db.before-move'],
   etcdFull: () => ({ sizeMb: 1, quotaMb: 1 }),

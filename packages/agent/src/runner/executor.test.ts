@@ -11,6 +11,7 @@ import {
   STEP_TEST_SECRETS,
 } from '@drover/test/contracts/step/step-case.ts'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { readAppliedRevision } from '../host/read/applied-revision.ts'
 import { createExecutor, type Executor } from './executor.ts'
 import { readJournalHead } from './journal-head.ts'
 import { type AttemptId, journalFileName, readJournal } from './journal.ts'
@@ -158,6 +159,19 @@ describe('createExecutor', () => {
     await executor.submit(await sealAndSign(keys, uncordon, STEP_TEST_SECRETS))
     await ended(1)
     expect([results(), executor.open()]).toEqual([[expect.stringContaining(uncordon.id)], 1])
+  })
+
+  it('keeps the revision of a step that is done, once the host belongs to that cluster', async () => {
+    const executor = executorOf(launcher([]))
+    const revisionAfter = async (order: Order, number: number) => {
+      const revision = { number, digest: '0123456789abcdef' }
+      await executor.submit(await sealAndSign(keys, { ...order, revision }, STEP_TEST_SECRETS))
+      await ended(number)
+      return (await readAppliedRevision(fakeHostAt(current().root)))?.number
+    }
+    executor.start()
+    expect(await revisionAfter(install, 1)).toBeUndefined()
+    expect(await revisionAfter(config, 2)).toBe(2)
   })
 
   it('answers a duplicate order with the recorded result and does not run it again', async () => {

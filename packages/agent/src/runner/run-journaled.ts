@@ -1,6 +1,7 @@
 import { renameSync, writeFileSync } from 'node:fs'
 import {
   DroverError,
+  isSameJson,
   type OrderReport,
   orderSecretSealContext,
   STEPS,
@@ -20,7 +21,8 @@ import { parseProxyFile, PROXY_FILE } from '../core/linux/proxy-file.ts'
 import { checkJobClusterMembership } from '../core/schedule/job-order.ts'
 import type { FinalRecord } from '../core/step-machine.ts'
 import type { HostWriter } from '../host/host.ts'
-import { readClaimFile } from '../host/read/k3s-markers.ts'
+import { readAppliedRevision } from '../host/read/applied-revision.ts'
+import { HOST_PATHS, readClaim, readClaimFile } from '../host/read/k3s-markers.ts'
 import { absolutePath } from '../host/path.ts'
 import { loadStepModule } from '../steps/index.ts'
 import { undoDirOf } from '../steps/shared/rollback-copies.ts'
@@ -116,12 +118,21 @@ export const runJournaledOrder = async (id: AttemptId, options: StepProcessOptio
       progress: (progress) => writeProgress(dir, { ...id, state: 'progress', ...progress }, id),
       ...(options.clock === undefined ? {} : { clock: options.clock }),
     })
+    // A full disk mustn't fail a step that is done.
+    if (end.type === 'DONE') await recordRevision(host, order).catch(() => undefined)
     const undoFailed = end.type === 'FAILED' && end.undone === 'undo-failed' // Delete the step's rollback copies, unless the undo failed and the operator may need them.
     if (!undoFailed) await host.files.removeTree(undoDirOf(order)).catch(() => undefined)
     return end
   } finally {
     journal.close()
   }
+}
+
+/** Lets a coordinator whose database is from a backup see that a later spec was applied. */
+const recordRevision = async (host: HostWriter, { cluster, revision }: TypedOrder): Promise<void> => {
+  if (revision === undefined || (await readClaim(host))?.cluster !== cluster) return
+  if (!isSameJson(await readAppliedRevision(host), revision))
+    await host.files.write(HOST_PATHS.revision, `${JSON.stringify(revision)}\n`, 0o644)
 }
 
 /**

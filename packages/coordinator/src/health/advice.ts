@@ -31,6 +31,7 @@ import { isUnreachable } from '../hosts/sessions/reconnecting.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { findApplyError } from './try-apply.ts'
+import { hostsWithUnknownRevision } from '../fleet/state/applied-revisions.ts'
 
 const membersOf = (
   state: FleetState,
@@ -56,6 +57,7 @@ const membersOf = (
           role: roles[host.id] ?? 'agent',
           presence: presenceOf(host),
           isGivenUp: cluster.resolved.lost?.[host.id] !== undefined,
+          isBare: host.facts?.value.facts.k3s === null,
           hasMoved: hasNewNodeAddress(cluster.resolved, host),
         }) as const,
     )
@@ -78,6 +80,7 @@ const readWork = (state: FleetState, cluster: ClusterRow, now: Time): ClusterWor
     quorum,
     members,
     isBox: cluster.resolved.template !== undefined && members.length === 1,
+    isSpecOutdated: hostsWithUnknownRevision(state, cluster).length > 0,
     run: state.runs.get(cluster.name),
     activity: clusterActivityOf(state, cluster.name),
     hasSnapshot: once(

@@ -43,7 +43,7 @@ it('the stored settings, fields and kinds are those of the schema version', () =
   expect(
     { schema: MIGRATIONS.length, fields: hash('sha256', all.join('\n')).slice(0, 16) },
     'What is stored has changed. If the last migration has been released, append oldestReaderSql(VERSION) for SQLite and PostgreSQL. Then update these values',
-  ).toEqual({ schema: 18, fields: 'fd420d063c7027df' })
+  ).toEqual({ schema: 18, fields: '0da0206fa09a4a8d' })
 })
 
 it('a database and a backup of a later release are refused, with the release that they need', async () => {

@@ -28,6 +28,8 @@ export const Capability = {
   keptLabels: 33,
   /** From level 33 (0.42.0), neither a cluster's nor a namespace's restore starts one-time work. */
   heldWork: 33,
+  /** From level 33 (0.42.0), it keeps and reports the revision of the spec that it has applied. */
+  appliedRevision: 33,
 } as const
 
 /** The capability level of this build's Drover agent. */

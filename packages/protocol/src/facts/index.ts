@@ -4,6 +4,7 @@ import { agentFact, canRelabelNodeFact, deniedOptionsFact } from './agent.ts'
 import { applicationsFact } from './applications.ts'
 import { backupCopiesFact, snapshotScheduleFact, snapshotsFact } from './snapshots.ts'
 import {
+  appliedRevisionFact,
   clusterClaimFact,
   imagesFact,
   k3sBinaryFact,
@@ -38,6 +39,7 @@ export const HOST_FACTS = {
   images: imagesFact,
   config: k3sConfigFact,
   claim: clusterClaimFact,
+  revision: appliedRevisionFact,
   k3s: k3sFact,
   sysctls: sysctlsFact,
   route: defaultRouteFact,

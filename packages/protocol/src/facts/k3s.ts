@@ -3,6 +3,7 @@ import type { DeepReadonly } from '../base/json.ts'
 import { defineFact, defineFactWithView } from './define-fact.ts'
 import { Sha256Schema } from '../base/ids.ts'
 import { k3sFoldersShape } from '../k3s/folders.ts'
+import { AppliedRevisionSchema } from '../k3s/applied-revision.ts'
 import { ClusterClaimSchema } from '../k3s/claim.ts'
 
 const K3sFactSchema = z.lazy(() =>
@@ -97,6 +98,13 @@ export const k3sFoldersFact = defineFact({
 
 /** The host's record of the cluster that it belongs to. */
 export const clusterClaimFact = defineFact({ schema: ClusterClaimSchema.nullable(), bare: null })
+
+/** The revision of the spec of which the host has last run a step. Drover agents before 0.42.0 have none. */
+export const appliedRevisionFact = defineFactWithView({
+  schema: AppliedRevisionSchema.optional(),
+  bare: undefined,
+  view: (): undefined => undefined,
+})
 
 export const MAX_REPORTED_UNREADY_PODS = 5
 

@@ -57,6 +57,10 @@ export const restartRelevantConfig = (text: string): string =>
 export const serverUrlFromConfig = (text: string): string | null =>
   /^server: "([^"\\]+)"$/m.exec(text)?.[1] ?? null
 
+/** Returns the Node's name from the text of Drover's drop-in, or null if it has none. */
+export const nodeNameFromConfig = (text: string): string | null =>
+  /^node-name: "(.+)"$/m.exec(text)?.[1] ?? null
+
 /** Returns the first `node-ip` from Drover's k3s drop-in, or null if it is not set. */
 export const nodeIpFromConfig = (text: string): string | null =>
   /^node-ip: "?([^"\s,]+)[^"\s]*"?$/m.exec(text)?.[1] ?? null

@@ -42,6 +42,8 @@ export const DROVER_LAYOUT = {
   state: '/var/lib/drover',
   claim: '/var/lib/drover/claim.json',
   wasActive: '/var/lib/drover/k3s-was-active',
+  /** The revision of the spec of which this host has last run a step. */
+  revision: '/var/lib/drover/revision.json',
   /** The last member list that this server's etcd has given. */
   etcdRecord: '/var/lib/drover/etcd-members.json',
   /** The incarnation for which `etcd.stop` has stopped this host's member. */

@@ -62,6 +62,8 @@ export const fillAdvice = (template: string, advice: Advice | undefined, args: T
 }
 
 export const APPLY = createRemedy('apply', '{cluster}')
+/** Only the user knows where the file is. */
+export const APPLY_FILE = createRemedy('apply', '-f', 'SPEC')
 export const RETRY = createRemedy('retry', '{run}')
 export const CANCEL = createRemedy('cancel', '{run}')
 export const RESTORE_LATEST = createRemedy('restore', '{cluster}', '--latest')

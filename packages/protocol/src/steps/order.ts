@@ -12,6 +12,7 @@ import {
   TimeSchema,
 } from '../base/ids.ts'
 import { JsonSchema } from '../base/json.ts'
+import { AppliedRevisionSchema } from '../k3s/applied-revision.ts'
 import { isStepKind, type StepKind, type StepParams, STEPS } from './index.ts'
 import type { SealContext } from '../wire/signed-bytes.ts'
 
@@ -38,6 +39,7 @@ export const OrderSchema = z.strictObject({
   notAfter: TimeSchema,
   ttlMs: z.int().min(1).max(7_200_000),
   forecast: Sha256Schema.nullable(),
+  revision: AppliedRevisionSchema.optional().describe('set in a run that applies the spec'),
   requestedBy: z.string().max(128),
   sealed: z
     .record(z.string().max(64), z.string().max(24_000))

@@ -19,6 +19,7 @@ import { readVip } from '../../host/read/vip.ts'
 import { readOsUpdates, readRebootPending } from './os-updates.ts'
 import type { FactReader } from './reader.ts'
 import { defaultRouteState } from '../../core/linux/default-route.ts'
+import { readAppliedRevision } from '../../host/read/applied-revision.ts'
 import { readClaim, readK3sInstallRecord } from '../../host/read/k3s-markers.ts'
 import { readDesiredServiceRoute, readRoutes } from '../../host/read/network.ts'
 import { readEtcdRecord } from './etcd-record.ts'
@@ -41,6 +42,7 @@ export const FACT_READERS: FactReaders = {
   schedule: readSchedule,
   manifests: readManifests,
   firewall: readFirewall,
+  revision: readAppliedRevision,
   etcd: readEtcdMemberFact,
   etcdFull: readFullEtcd,
   etcdRecord: readEtcdRecord,

@@ -58,6 +58,7 @@ export const HOST_PATHS = {
   started: absolutePath(DROVER_LAYOUT.started),
   held: absolutePath(DROVER_LAYOUT.held),
   wasActive: absolutePath(DROVER_LAYOUT.wasActive),
+  revision: absolutePath(DROVER_LAYOUT.revision),
   etcdRecord: absolutePath(DROVER_LAYOUT.etcdRecord),
   etcdStopped: absolutePath(DROVER_LAYOUT.etcdStopped),
   previousBinary: absolutePath(DROVER_LAYOUT.previousBinary),

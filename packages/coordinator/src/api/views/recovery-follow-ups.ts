@@ -13,6 +13,7 @@ import { isDbRestoreUnconfirmed, isRehearsal } from '../../fleet/state/recovery.
 import { readArtifacts } from '../../store/artifacts.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { isGivenUp } from '../../fleet/state/replaced-hosts.ts'
+import { awaitedServersOf } from '../../failover/takeover/await-servers.ts'
 
 export type FollowUpDeps = Pick<Context, 'state' | 'db' | 'dataDir' | 'settings' | 'now'>
 
@@ -94,11 +95,10 @@ export const recoveryFollowUps = async (context: FollowUpDeps): Promise<FollowUp
   return {
     ...(isRehearsal(state) ? { rehearsal: true } : {}),
     ...(isFetchingArtifacts(state) ? { fetchingArtifacts: true } : {}),
-    waitingClusters: Object.entries(takeover?.awaited ?? {}).map(([cluster, { servers, needed }]) => ({
-      cluster,
-      servers: servers.map((id) => hostNameOf(state, id)).toSorted(compareNames),
-      needed,
-    })),
+    waitingClusters: Object.keys(takeover?.awaited ?? {}).map((cluster) => {
+      const { servers = [], needed = 0 } = awaitedServersOf(state, cluster, context.now()) ?? {}
+      return { cluster, servers: servers.map((id) => hostNameOf(state, id)).toSorted(compareNames), needed }
+    }),
     lostClusters: lostClustersOf(context),
     missingHosts: missingHostsOf(context),
     missingArtifacts: await missingArtifactsOf(context),

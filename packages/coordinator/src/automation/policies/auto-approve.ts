@@ -8,6 +8,7 @@ import type { Context, OperationDeps } from '../../fleet/context.ts'
 import { appliesSpec, type PolicyTask, type RunKind, runKindOf, specHoldOf } from '../../core/run/purpose.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { findUnknownRevisionHold } from '../../fleet/state/holds.ts'
 import { isDbRestoreUnconfirmed } from '../../fleet/state/recovery.ts'
 import { openRequests } from '../../fleet/state/queries.ts'
 import { policyFailure } from '../../fleet/state/tasks.ts'
@@ -82,7 +83,7 @@ export const hasRunJustEnded = ({ state, now }: PolicyDeps, { name }: ClusterRow
 
 /**
  * Returns a reason to refuse a plan that would downgrade auto-patched servers, or null. A restored database
- * may predate an automatic patch upgrade, which nobody would think of applying again.
+ * may predate an automatic patch upgrade, and Drover agents before 0.42.0 don't report their revision.
  */
 const findUndonePatch = ({ spec, resolved, findings, cluster }: Plan): string | null =>
   wantsAutoPatch(spec) &&
@@ -123,6 +124,8 @@ export const approvablePlan = async (
   const result = await plan()
   if (typeof result === 'string') return result
   const { adminOnly, cluster } = result.plan
+  const outdated = findUnknownRevisionHold(state, cluster)
+  if (outdated !== undefined) return outdated
   if (adminOnly !== undefined)
     return `only an admin may change ${adminOnly}: review it with drover apply ${cluster}`
   const fatal = result.plan.findings.find(({ level }) => level === 'fatal')

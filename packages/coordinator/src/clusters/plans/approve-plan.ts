@@ -15,6 +15,7 @@ import { countPlanSteps, parsePlanRow, type PlanRow } from '../../store/plans.ts
 import { withdrawRequest } from '../../store/requests.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { secretId } from '../../store/secrets.ts'
+import { highestRevisionOf } from '../../fleet/state/applied-revisions.ts'
 import { clearFirewallTrials } from '../../fleet/state/firewall-trial.ts'
 import { openRequests, openRunOf } from '../../fleet/state/queries.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
@@ -161,7 +162,9 @@ const approvedCluster = ({ state, now }: Deps, plan: Plan): ClusterRow => {
       createdAt: now(),
     }
   const keepsSpec = plan.requests.length > 0 && isDeepStrictEqual(before.spec, spec)
-  const revision = before.revision + (keepsSpec ? 0 : 1)
+  // Upkeep beside an unfinished spec doesn't apply that, so it doesn't replace one that is unknown.
+  const last = resolved.upkeep?.isAlone === true ? before.revision : highestRevisionOf(state, before)
+  const revision = keepsSpec ? before.revision : last + 1
   return { ...before, revision, generation: before.generation + 1, spec, resolved }
 }
 

@@ -5,6 +5,7 @@ import { isSamePlace } from '../../core/planner/addresses/address-moves.ts'
 import { awaitsPerson } from '../../core/run/activity.ts'
 import { appliesSpec, runKindOf } from '../../core/run/purpose.ts'
 import { hasRunStopped } from '../../core/run/run.ts'
+import { hostsWithUnknownRevision } from '../../fleet/state/applied-revisions.ts'
 import { memberIdsIn, openRequests } from '../../fleet/state/queries.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { isClaimPending } from '../../core/planner/restore/recover-volumes.ts'
@@ -21,8 +22,8 @@ const endsStoppedRun = (state: FleetState, plan: Plan): boolean => {
 }
 
 /**
- * A restored database may predate a replacement, a move or a snapshot's restore, and a restore may never have
- * begun. The hosts then need no step, but what they have must be recorded.
+ * A restored database may predate a move or a snapshot's restore that only a plan can accept, and a restore
+ * may never have begun. The hosts then need no step, but what they have must be recorded.
  */
 const correctsRecord = (stored: ResolvedConfig, planned: ResolvedConfig): boolean =>
   planned.incarnation !== stored.incarnation ||
@@ -43,6 +44,7 @@ export const isNoOpPlan = (state: FleetState, plan: Plan): boolean => {
   const cluster = state.clusters.get(plan.cluster)
   if (cluster === undefined) return true
   if (endsStoppedRun(state, plan) || correctsRecord(cluster.resolved, plan.resolved)) return false
+  if (hostsWithUnknownRevision(state, cluster).length > 0) return false
   // Both executing a deletion and withdrawing a pending one need approval.
   if (openRequests(state, cluster.name).some(({ kind }) => kind === 'delete-cluster')) return false
   if (!haveSameRevisions(cluster.resolved.secrets, plan.resolved.secrets)) return false

@@ -22,7 +22,7 @@ import { buildPlannerInput } from '../planner-input.ts'
 import { awaitsFreshClaims, decideOnFreshFacts, watchAwaitedFacts } from './await-facts.ts'
 import { restrictStepsAfterDbRestore } from './restrict-round.ts'
 import { findSuperseded, isSuperseded } from '../../fleet/state/recovery.ts'
-import { awaitedServersOf } from '../../failover/takeover/await-servers.ts'
+import { isAwaitingServers } from '../../failover/takeover/await-servers.ts'
 import type { OrderRow } from '../../store/orders.ts'
 import { commit } from '../../fleet/commit.ts'
 import { advanceConfig } from '../../core/reconciler/advance-config.ts'
@@ -40,6 +40,7 @@ import { wakeTask } from '../../fleet/state/tasks.ts'
 import { storeAppliedBindings } from './store-applied-bindings.ts'
 import { planAgain } from './plan-again.ts'
 import { trackShutdown } from './track-shutdown.ts'
+import { catchUpRecord } from './catch-up-record.ts'
 import { continueStoppedRun } from './continue-stopped-run.ts'
 
 /**
@@ -163,6 +164,7 @@ const activeRunOf = (state: FleetState, cluster: string): RunRow | null => {
 
 /** Brings a cluster and its run in front up to date, and returns the cluster. */
 const prepareRound = async (context: Deps, name: string): Promise<ClusterRow | undefined> => {
+  if (activeRunOf(context.state, name) === null) await catchUpRecord(context, name)
   await storeAppliedBindings(context, name)
   const cluster = await storeProgress(context, name)
   if (cluster === undefined) return undefined
@@ -215,7 +217,7 @@ const recordRound = ({ state: { plans } }: Deps, name: string, { run, round }: R
 
 /** A run stands still while a recovered coordinator awaits the servers. */
 const mayUploadBackups = ({ state }: Deps, name: string): boolean =>
-  mayGoAhead(state, name, 'side-work') || awaitedServersOf(state, name) !== undefined
+  mayGoAhead(state, name, 'side-work') || isAwaitingServers(state, name)
 
 /** Asks for fresh health checks when a run ends, so that the status doesn't wait for their next turn. */
 const checkHealthAfterRun = (context: Deps, name: string, { end, run }: RoundDecision): void => {

@@ -2,12 +2,12 @@ import {
   createMessage,
   DroverError,
   type Finding,
+  formatNameList,
   type HostId,
   type Plan,
   type ResolvedConfig,
   type Snapshot,
   type Time,
-  formatNameList,
 } from '@drover/protocol'
 import type { Context, OperationDeps } from '../../fleet/context.ts'
 import type { HostSnapshot } from '../../core/backups/choose-backups.ts'
@@ -230,6 +230,13 @@ const restoreInPlace = async (
   const without = (options.without ?? [])
     .map((name) => requireOfflineMemberId(context, cluster, { name, role: 'server', ifConnected }))
     .toSorted()
+  if (without.includes(seed)) {
+    const names = without.map((id) => hostNameOf(context.state, id))
+    throw new DroverError(
+      'resource.conflict',
+      `no server besides ${formatNameList(names)} has k3s to restore ${cluster.name} with: run drover replace host ${names.join(' ')}`,
+    )
+  }
   const params = {
     snapshot: snapshot.name,
     sha256: snapshot.sha256,

@@ -13,6 +13,8 @@ export type Absence = {
     /** `away`: it may be reconnecting or rebooting, or the other hosts see its k3s run. */
     readonly presence: 'connected' | 'away' | 'lost'
     readonly hasMoved: boolean
+    /** It has no k3s, as after a removal that a restored database lacks. */
+    readonly isBare?: boolean
     /** An approved plan has declared it lost, although it may be back. */
     readonly isGivenUp: boolean
   }[]
@@ -51,7 +53,7 @@ const restoreWithout = ({ cluster, members, quorum }: Absence, hosts: readonly s
     hosts,
     remedy: createRemedy('restore', cluster, '--latest', ...options),
   })
-  if (servers.some(({ id, hasMoved }) => !hasMoved && hasVote(quorum, id)))
+  if (servers.some(({ id, hasMoved, isBare }) => !hasMoved && !isBare && hasVote(quorum, id)))
     return restore('--without', ...hosts)
   const moved = servers.find(({ hasMoved }) => hasMoved)
   return moved === undefined ? replace(hosts) : restore('--onto', moved.name)

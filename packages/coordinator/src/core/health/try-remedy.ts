@@ -17,6 +17,8 @@ import { type Absence, namesWhere, remedyForLoss, remedyWithoutQuorum } from './
 export type ClusterWork = Absence & {
   readonly run: (Pick<Run, 'id' | 'state'> & { readonly kind: RunKind }) | undefined
   readonly activity: Activity
+  /** The hosts have a later spec than a restored database, so the stored one would take them back. */
+  readonly isSpecOutdated?: boolean
   /** Whether hosts still lack a part of the spec, which keeps a rotation from starting. */
   readonly hasPendingChange: () => boolean
   readonly isDefragHeld: () => boolean
@@ -108,7 +110,8 @@ const adaptApply = (remedy: Remedy, work: ClusterWork): Remedy | string => {
   const lost = namesWhere(work, 'server', 'lost')
   if (lost.length > 0 && !canRegainQuorum(work.quorum)) return bringBack(lost)
   // What would stop a plan in the middle of a run is gone when the run ends.
-  return (isChangingHosts(work.activity) ? undefined : work.findSpecObstacle()) ?? remedy
+  const obstacle = isChangingHosts(work.activity) ? undefined : work.findSpecObstacle()
+  return obstacle ?? (work.isSpecOutdated === true ? createRemedy('apply', '-f', 'SPEC') : remedy)
 }
 
 /** They would have to wait for the run, and Drover itself tries them in that window. */

@@ -84,7 +84,7 @@ const loadTakeoverState = async (context: CommitDeps & Pick<Context, 'log'>): Pr
   state.recovery.superseded = isLaterTerm(superseded?.epoch ?? 0, epoch) ? superseded : null
   logSuperseded(context)
   if (takeover?.awaited !== null) return
-  // Record each cluster's current servers now, so that a later plan can't reach a majority by adding servers.
+  // The backup's reports may be out of date, so each server is awaited until the hosts say who votes.
   const awaited = [...state.clusters.values()].flatMap(({ name, resolved }) => {
     const servers = serverIdsIn(resolved.roles)
     return servers.length === 0 ? [] : [[name, { servers, needed: quorumOf(servers.length) }] as const]

@@ -66,6 +66,15 @@ describe('a recovered coordinator and a cluster of three servers', () => {
     expect(await report()).toMatchObject({ waitingClusters: [], lostClusters: [] })
   })
 
+  it("waits only for etcd's voters, and not for servers that have yet to join", async () => {
+    await create(LARGE_SPEC)
+    const [first] = fixture.site.hosts
+    rememberEtcdMembers([first])
+    await recover()
+    await connect('node-1')
+    expect(await report()).toMatchObject({ waitingClusters: [] })
+  })
+
   it('sends no step of an approved run until an admin declares the missing servers lost', async () => {
     await create(LARGE_SPEC)
     const deletion = await api('POST /api/v1/clusters/home/deletion', { confirm: 'home', without: [] })

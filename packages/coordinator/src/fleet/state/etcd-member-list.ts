@@ -19,7 +19,7 @@ type ListedMember = { readonly listed: HostFacts['listed']; readonly owner: Host
 
 const PEER_URL_HOST = /^https?:\/\/(?:\[([^\]]+)\]|([^:/[\]]+)):[0-9]+$/
 
-const addressOfPeer = (peer: string): string => {
+export const addressOfPeer = (peer: string): string => {
   const [, ipv6, ipv4] = PEER_URL_HOST.exec(peer) ?? []
   return canonicalAddress(ipv6 ?? ipv4 ?? '')
 }

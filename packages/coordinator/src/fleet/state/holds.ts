@@ -8,6 +8,7 @@ import { isLeftAloneBy } from '../../core/run/open-runs.ts'
 import type { PolicyTask, RunKind } from '../../core/run/purpose.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { clusterActivityOf, goalsOf, mayGoAhead } from './activity.ts'
+import { hostsWithUnknownRevision } from './applied-revisions.ts'
 import { defineFeatureState, deleteKey } from './feature-state.ts'
 import type { FleetState } from './fleet-state.ts'
 import { hostNameOf } from './host-name.ts'
@@ -50,6 +51,14 @@ export const describeHold = (state: FleetState, cluster: string): string => {
   return activity === 'scheduled'
     ? `run ${goal.id} waits for the window, and goes first`
     : describeStoppedGoal(state, goal)
+}
+
+/** Any automatic plan would take the hosts back to the stored spec. */
+export const findUnknownRevisionHold = (state: FleetState, name: string): string | undefined => {
+  const cluster = state.clusters.get(name)
+  return cluster !== undefined && hostsWithUnknownRevision(state, cluster).length > 0
+    ? "the hosts have a later spec than the coordinator's restored database, so apply your newest first"
+    : undefined
 }
 
 /** OS updates, a patch or catching up. Without `hosts`, it changes all members. */

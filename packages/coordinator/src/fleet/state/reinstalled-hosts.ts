@@ -1,4 +1,4 @@
-import { DEFAULT_REPORTED_FACTS } from '@drover/protocol'
+import { DEFAULT_REPORTED_FACTS, nodeNameFromConfig } from '@drover/protocol'
 import type { HostRow } from '../../store/hosts.ts'
 import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
 import type { FleetState } from './fleet-state.ts'
@@ -28,17 +28,14 @@ const replacedIdOf = ({ findings }: HostRow): string | undefined =>
 export const isFreeHost = (state: FleetState, host: HostRow): boolean =>
   host.state === 'active' && isHostOnline(state, host) && clusterOfHost(state, host.id) === null
 
-const configuredNodeNameOf = ({ facts }: HostRow): string | undefined =>
-  /^node-name: "(.+)"$/m.exec(facts?.value.facts.config?.text ?? '')?.[1]
-
 /** True for a host whose k3s has run as a member's Node. A restored database may lack that replacement. */
 export const hasJoinedAs = (state: FleetState, host: HostRow, member: HostRow): boolean => {
   const cluster = clusterOfHost(state, member.id)
-  const { claim, k3s } = host.facts?.value.facts ?? DEFAULT_REPORTED_FACTS
+  const { claim, k3s, config } = host.facts?.value.facts ?? DEFAULT_REPORTED_FACTS
   if (cluster === null || claim?.cluster !== cluster.name || k3s?.wasActive !== true) return false
   return (
     k3s.role === cluster.resolved.roles[member.id] &&
-    configuredNodeNameOf(host) === nodeNameOfHost(cluster.resolved, member) &&
+    nodeNameFromConfig(config?.text ?? '') === nodeNameOfHost(cluster.resolved, member) &&
     replacedInOf(state, host) === undefined
   )
 }

@@ -41,6 +41,7 @@ import { findFillingDisks, findLowRunTmpfsSpace } from './disk-space.ts'
 import { findVolumeProblems } from './volumes.ts'
 import { findFailoverGaps } from './workload-failover.ts'
 import { mayGoAhead } from '../../fleet/state/activity.ts'
+import { findUnknownRevision } from './unknown-revision.ts'
 import { findReplacedHosts } from './replaced-hosts.ts'
 import { findHostsLeftOn, findLonghornShutdownOrder } from './shutdown.ts'
 import { findCancelledRestore, findRunsBeneath, findUnfinishedUpkeep } from './unfinished-runs.ts'
@@ -89,6 +90,7 @@ export const findClusterProblems = (
     ...findOldAgents('asks', memberHostsOf(state, cluster.resolved.roles)),
     ...findHostsLeftOn(state, cluster),
     ...findRemovedMembers(state, cluster),
+    ...findUnknownRevision(state, cluster),
     ...(moved.length > 0 ? moved : findLostQuorum(state, cluster, quorum)),
     ...blocked,
     ...findReturnedHostsWithVolumes(state, cluster, now),

@@ -1,6 +1,8 @@
 import {
   type Action,
+  type AppliedRevision,
   canonicalJson,
+  Capability,
   type Json,
   type Order,
   type OrderId,
@@ -95,6 +97,8 @@ export type OrderInput = {
   readonly incarnation: number
   readonly run: string | null
   readonly planHash: string | null
+  /** Set in a run that applies the spec. */
+  readonly revision?: AppliedRevision | undefined
   readonly attempt: number
   readonly requestedBy: string
   /**
@@ -140,6 +144,7 @@ export const createOrder = async (context: Deps, source: OrderInput): Promise<Or
     notAfter,
     ttlMs: LEGACY_TTL_MS,
     forecast: source.planHash,
+    ...(source.revision && host.capability >= Capability.appliedRevision && { revision: source.revision }),
     requestedBy: source.requestedBy,
     sealed: await sealSecrets(context, {
       action,

@@ -1,4 +1,6 @@
 import { type Action, NO_CLUSTER } from '@drover/protocol'
+import { appliesSpec } from '../../core/run/purpose.ts'
+import { appliedRevisionOf } from '../../fleet/state/applied-revisions.ts'
 import { commit } from '../../fleet/commit.ts'
 import type { OrderDeps } from '../../fleet/context.ts'
 import { orderIncarnation } from './host-incarnation.ts'
@@ -41,6 +43,8 @@ const createOrders = async (
   { cluster, run, by }: Required<Omit<Submission<unknown>, 'save'>>,
 ): Promise<Required<Pick<Changes, 'orders' | 'fences'>>> => {
   const planHash = run === null || actions.length === 0 ? null : await readPlanHash(context.db, run.planId)
+  const stored = run !== null && appliesSpec(run.kind) ? context.state.clusters.get(run.cluster) : undefined
+  const revision = stored && appliedRevisionOf(stored)
   const orders: OrderRow[] = []
   const fences = new Map<string, Fence>()
   for (const action of actions) {
@@ -53,6 +57,7 @@ const createOrders = async (
       ...claimOf(context, cluster, action),
       run: run?.id ?? null,
       planHash,
+      revision,
       attempt: attemptOf(run, action),
       requestedBy: by,
       fence,

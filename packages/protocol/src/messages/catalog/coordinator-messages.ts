@@ -1,4 +1,5 @@
-import { type Catalog, NO_ACTION } from './definition.ts'
+import { APPLY_FILE } from '../remedy.ts'
+import { type Catalog, fix, NO_ACTION } from './definition.ts'
 
 const REPLACE_IT =
   'put the new join command wherever the old one is stored, then run drover delete token {id}'
@@ -112,6 +113,8 @@ export const COORDINATOR_MESSAGES = {
     "it was open in the backup that the coordinator's database is from, and may have ended or been cancelled since",
   'recovery.restored': "the coordinator's database was restored from a backup",
   'recovery.detected': "the coordinator's database is out of date: {host} has seen a later state",
+  'recovery.caught-up':
+    "the coordinator's restored database has accepted what the servers of {cluster} confirm about {hosts}",
   'recovery.confirmed': '{who} confirmed the restore of the coordinator',
   'recovery.tokens-taken': 'the coordinator took the tokens of {cluster} from {host}',
   'recovery.servers-lost': '{who} declared {hosts} permanently lost',
@@ -129,7 +132,7 @@ export const COORDINATOR_MESSAGES = {
   },
   'finding.member-removed': {
     text: "{host} was removed after the backup that the coordinator's database is from, so it is refused, but still listed in {cluster}",
-    fix: 'apply the current spec of {cluster}, whose plan leaves it out: drover apply -f SPEC',
+    ...fix`apply the current spec of {cluster}, whose plan leaves it out: ${APPLY_FILE}`,
   },
   'finding.servers-removed': {
     text: "all servers of {cluster} were removed after the backup that the coordinator's database is from, so these hosts are refused: {names}",
@@ -138,6 +141,11 @@ export const COORDINATOR_MESSAGES = {
   'finding.restore-unconfirmed': {
     text: "the coordinator's database is from a backup, so repair, catch-up, certificate renewal and pruning are off",
     fix: 'see how the hosts differ from the backup with drover recovery, then run drover recovery confirm',
+  },
+  'finding.revision-unknown': {
+    text: "a later spec of {cluster} has been applied on {hosts} than the coordinator's restored database has, so Drover starts no run by itself",
+    ...fix`with your newest spec file or template, run ${APPLY_FILE}`,
+    condition: { type: 'MatchesSpec', reason: 'SpecOutdated', hasCommand: true },
   },
   'finding.tokens-unknown': {
     text: "{host} uses a token or key of {cluster} that the coordinator doesn't have, so Drover doesn't change {cluster} until it has read the tokens from a running server",

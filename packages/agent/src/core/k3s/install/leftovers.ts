@@ -155,6 +155,7 @@ export const K3S_MARKER_FILES = [
   DROVER_LAYOUT.secretMasks,
   DROVER_LAYOUT.installed,
   DROVER_LAYOUT.wasActive,
+  DROVER_LAYOUT.revision,
   DROVER_LAYOUT.etcdRecord,
   DROVER_LAYOUT.etcdStopped,
   DROVER_LAYOUT.restoredWorkloads,

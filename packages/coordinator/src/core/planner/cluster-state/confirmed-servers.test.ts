@@ -1,11 +1,9 @@
-import type { HostView } from '@drover/protocol'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { convergedPlannerInput } from '@drover/test/kit/builders/member.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
-import { resolveConfig } from '../resolve/resolve-config.ts'
 import { withConfirmedServers } from './confirmed-servers.ts'
 
 const NAMES = ['one', 'two', 'three']
@@ -17,10 +15,7 @@ const clusterOf = (names: readonly string[]) =>
     }).input,
   )
 const { resolved: recorded, ...converged } = clusterOf(NAMES)
-const hosts: Readonly<Record<string, HostView>> = {
-  ...converged.view.hosts,
-  [hostIdOf('spare')]: { ...clusterOf(['spare']).view.hosts[hostIdOf('spare')], cluster: null },
-}
+const { hosts } = converged.view
 
 type Situation = {
   /** etcd's voters, or null if they aren't known. */
@@ -28,14 +23,13 @@ type Situation = {
   /** The hosts that have been through a restore since the backup. */
   readonly restored?: readonly string[]
   readonly lost?: readonly string[]
-  readonly changes?: Readonly<Record<string, object>>
 }
 
-/** The database has the servers one, two and three. The spare has an etcd of the cluster too. */
-const afterRestore = ({ listed, restored = [], lost = [], changes = {}, ...options }: Situation) => {
+/** The database has the servers one, two and three. */
+const afterRestore = ({ listed, restored = [], lost = [] }: Situation) => {
   const reports = Object.entries(hosts).map(([id, host]): [string, object] => {
     const claim = { ...host.own.claim, incarnation: restored.includes(host.name) ? 2 : 1 }
-    return [id, { ...host, own: { ...host.own, claim }, ...changes[host.name] }]
+    return [id, { ...host, own: { ...host.own, claim } }]
   })
   return {
     ...converged,
@@ -51,32 +45,9 @@ const afterRestore = ({ listed, restored = [], lost = [], changes = {}, ...optio
       listedAt: listed === null ? null : 0,
       voters: (listed ?? NAMES).map((name) => ({ host: hostIdOf(name), standing: 'voting' })),
     },
-    ...options,
   }
 }
 const confirmed = (situation: Situation) => withConfirmedServers(afterRestore(situation)).previous
-
-describe('a replacement that the database has missed', () => {
-  const listed = ['one', 'two', 'spare']
-
-  it('stays, and the server that it has replaced leaves', () => {
-    const { roles, leaving } = resolveConfig(afterRestore({ listed })).resolved
-    expect(roles[hostIdOf('spare')]).toBe('server')
-    expect(leaving).toEqual([hostIdOf('three')])
-  })
-
-  it.each([
-    { when: "etcd doesn't list it", listed: ['one', 'two'] },
-    { when: "etcd's members aren't known", listed: null },
-    { when: 'etcd lists all recorded servers', listed: [...NAMES, 'spare'] },
-    { when: 'its data is older than the list', listed, restored: ['one', 'two'] },
-    { when: 'nobody reviews the plan', listed, unasked: true },
-    { when: 'its join token allows only agents', listed, changes: { spare: { mayBe: 'agent' } } },
-    { when: "the spec doesn't name it", listed, spec: buildSpec({ servers: { names: NAMES } }) },
-  ])("isn't a server if $when", (situation) => {
-    expect(confirmed(situation)?.roles).toEqual(recorded.roles)
-  })
-})
 
 describe('a restore that the database has missed', () => {
   const most = ['two', 'three']
@@ -85,7 +56,6 @@ describe('a restore that the database has missed', () => {
     { when: 'all servers report it', restored: NAMES, listed: null },
     { when: 'the others are declared lost', restored: ['one'], lost: most, listed: NAMES },
     { when: 'the other server is no member', restored: most, listed: most },
-    { when: 'a replacement makes the majority', restored: ['one', 'spare'], listed: ['one', 'spare'] },
   ])('counts if $when', (situation) => {
     expect(confirmed(situation)?.incarnation).toBe(2)
   })

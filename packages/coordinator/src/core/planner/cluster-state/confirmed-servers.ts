@@ -1,17 +1,10 @@
-// Brings the config that a plan starts from up to what the servers and etcd confirm, because a restored
-// database may predate a replacement, a move or a restore. No single host's report changes it.
-import { type HostId, nodeIpFromConfig, quorumOf, type ResolvedConfig } from '@drover/protocol'
+// A restored database catches up by itself once most servers confirm a member list. A plan can accept a restore
+// or a move without that, because it may declare servers lost, and older Drover agents remember no list.
+import { type HostId, quorumOf, type ResolvedConfig } from '@drover/protocol'
 import { hasVote } from '../../quorum/judge-quorum.ts'
 import { incarnationOf } from './host-state.ts'
 import { serverIdsOf } from './members.ts'
 import type { ResolveInput } from './resolve-input.ts'
-import {
-  isAssignable,
-  isSelectedAsServer,
-  mayTakeRole,
-  type RoleCandidate,
-  roleCandidatesOf,
-} from './role-candidate.ts'
 
 type Reports = Pick<ResolveInput, 'spec' | 'view' | 'quorum'>
 
@@ -19,41 +12,11 @@ type Reports = Pick<ResolveInput, 'spec' | 'view' | 'quorum'>
 export const isUnlisted = ({ quorum }: Pick<ResolveInput, 'quorum'>, id: HostId): boolean =>
   quorum !== undefined && quorum.listedAt !== null && !hasVote(quorum, id)
 
-const nodeOf = ({ host: { own, measured } }: RoleCandidate): ResolvedConfig['node'][HostId] => {
-  const ip = nodeIpFromConfig(own.config?.text ?? '') ?? ''
-  const { addresses = [], defaultInterface } = measured?.value ?? {}
-  return { ip, iface: addresses.find((one) => one.ip === ip)?.iface ?? defaultInterface ?? '' }
-}
-
-/**
- * Adds the hosts that etcd lists in place of recorded servers. A server gets the cluster's tokens, so that
- * takes a plan that a person reviews, and a spec that selects the host.
- */
-const withReplacements = (input: ResolveInput, previous: ResolvedConfig): ResolvedConfig => {
-  const { quorum, view, unasked, isRestore } = input
-  const removed = serverIdsOf(previous.roles).filter((id) => isUnlisted(input, id))
-  if (removed.length === 0 || unasked === true || isRestore === true) return previous
-  const joined = roleCandidatesOf(view)
-    .filter(({ id }) => previous.roles[id] === undefined && !isUnlisted(input, id))
-    .filter(({ host }) => incarnationOf(host) === quorum?.incarnation && mayTakeRole(host, 'server'))
-    .filter((one) => isAssignable(input, one) && isSelectedAsServer(input, one))
-    .slice(0, removed.length)
-  return {
-    ...previous,
-    roles: { ...previous.roles, ...Object.fromEntries(joined.map(({ id }) => [id, 'server'])) },
-    node: { ...previous.node, ...Object.fromEntries(joined.map((one) => [one.id, nodeOf(one)])) },
-  }
-}
-
 /**
  * Raises the incarnation to the newest, if a majority of the servers has that. A server with an older one
  * loses its data, so it must be no member of the newest etcd. Servers that are declared lost don't count.
  */
-export const withConfirmedIncarnation = (
-  input: Reports,
-  config: ResolvedConfig,
-  recorded = config,
-): ResolvedConfig => {
+export const withConfirmedIncarnation = (input: Reports, config: ResolvedConfig): ResolvedConfig => {
   const { spec, view, quorum } = input
   const isLeft = (id: HostId): boolean => config.lost?.[id] === undefined
   const reportedBy = (id: HostId): number =>
@@ -65,7 +28,7 @@ export const withConfirmedIncarnation = (
     reportedBy(id) === incarnation ? 'ahead' : 'behind',
   )
   const isConfirmed =
-    ahead.length >= quorumOf(serverIdsOf(recorded.roles).filter(isLeft).length) &&
+    ahead.length >= quorumOf(servers.length) &&
     behind.every((id) => quorum?.incarnation === incarnation && isUnlisted(input, id))
   if (!isConfirmed) return config
   // The first server never joins another, so it has to have the data.
@@ -75,6 +38,6 @@ export const withConfirmedIncarnation = (
 
 export const withConfirmedServers = (input: ResolveInput): ResolveInput => {
   if (input.previous === null) return input
-  const previous = withConfirmedIncarnation(input, withReplacements(input, input.previous), input.previous)
+  const previous = withConfirmedIncarnation(input, input.previous)
   return { ...input, previous, incarnation: Math.max(input.incarnation, previous.incarnation) }
 }

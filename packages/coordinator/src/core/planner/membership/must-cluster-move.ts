@@ -1,11 +1,11 @@
 // Decides whether new addresses make a whole etcd cluster move.
 import { type HostId, type HostView, nodeIpFromConfig, quorumOf, type ResolvedConfig } from '@drover/protocol'
-import { incarnationOf, isDropInChanged, isFirstServerBehindMove } from '../cluster-state/host-state.ts'
+import { isDropInChanged, isFirstServerBehindMove } from '../cluster-state/host-state.ts'
 import { hasEtcdData } from '../cluster-state/datastore.ts'
 import { serverIdsOf } from '../cluster-state/members.ts'
-import { quorumInView } from '../cluster-state/planned-quorum.ts'
+import { quorumInView, recordedVotersOf } from '../cluster-state/planned-quorum.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
-import { hasVote, isQuorumMoving, type Quorum } from '../../quorum/judge-quorum.ts'
+import { isQuorumMoving, type Quorum } from '../../quorum/judge-quorum.ts'
 
 type Input = Pick<ResolveInput, 'view'> & { readonly previous: ResolvedConfig; readonly quorum: Quorum }
 
@@ -21,26 +21,15 @@ const isMoveUnfinished = ({ previous, view }: Input): boolean =>
   (view.hosts[previous.seed]?.own.claim?.incarnation ?? 0) < previous.incarnation &&
   !isFirstServerBehindMove({ resolved: previous, view })
 
-/** Returns the servers that have been through the newest restore or move. An offline one may be listed since. */
-const currentServersOf = ({ previous, view, quorum }: Input): readonly HostId[] =>
-  serverIdsOf(previous.roles).filter((id) =>
-    view.hosts[id]?.online.value === true || quorum.listedAt === null
-      ? incarnationOf(view.hosts[id]) === quorum.incarnation
-      : hasVote(quorum, id),
-  )
-
-/** True if only some servers have been through a move or restore that a restored database predates. */
-const isIncarnationDisputed = (input: Input): boolean =>
-  input.quorum.incarnation > input.previous.incarnation &&
-  currentServersOf(input).length < serverIdsOf(input.previous.roles).length
-
-/** No single host can cause a move: most servers must have new addresses, or agree on the incarnation. */
-const mayRepeatMove = (input: Input, node: ResolvedConfig['node']): boolean => {
-  const servers = serverIdsOf(input.previous.roles)
-  const moved = servers.filter((id) => input.previous.node[id]?.ip !== node[id]?.ip)
-  return (
-    moved.length > 0 && Math.max(moved.length, currentServersOf(input).length) >= quorumOf(servers.length)
-  )
+/**
+ * Some servers have been through a move or a restore that the database lacks, and too few confirm it. So that
+ * no single host can cause a move, it is repeated only if most voters of the recorded incarnation have new
+ * addresses.
+ */
+const mayRepeatMove = ({ previous, view }: Input, node: ResolvedConfig['node']): boolean => {
+  const voters = recordedVotersOf({ view }, previous.incarnation) ?? serverIdsOf(previous.roles)
+  const moved = voters.filter((id) => id !== null && previous.node[id]?.ip !== node[id]?.ip)
+  return moved.length >= quorumOf(voters.length)
 }
 
 const configuredIpOf = (host: HostView): string | null =>
@@ -58,7 +47,6 @@ const getsNewAddress = ({ previous, view }: Input, node: ResolvedConfig['node'],
 export const mustClusterMove = (input: Input, node: ResolvedConfig['node']): boolean => {
   if (!hasEtcdData(input.previous, input.view)) return false
   if (isMoveUnfinished(input)) return true
-  // An incarnation that etcd's members don't all confirm is never adopted, so the move is repeated.
-  if (isIncarnationDisputed(input)) return mayRepeatMove(input, node)
+  if (input.quorum.incarnation > input.previous.incarnation) return mayRepeatMove(input, node)
   return isQuorumMoving(input.quorum, ({ host }) => host !== undefined && getsNewAddress(input, node, host))
 }
