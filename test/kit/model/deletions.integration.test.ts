@@ -44,6 +44,8 @@ describe("an add-on that is newer than the coordinator's restored database", { t
       await ACTIONS.backup(turn)
       await apply(addon('a', 'b'))
       const newest = stockOf()
+      // Drover agents before 0.42.0 report no revision, which would hold the run.
+      for (const machine of site.world.machines) machine.applied = undefined
       await ACTIONS.restore(turn)
       await ACTIONS[event](turn)
       await site.pass(20 * MINUTE)

@@ -45,6 +45,7 @@ const OUTAGE_PHASES: Phases = [
     'drill',
     'volume-backup',
     'volume-move',
+    'restore-namespace',
   ],
   [
     'shutdown',
@@ -77,7 +78,18 @@ const OUTAGE_PHASES: Phases = [
 /** A person's request is under way, and a host, the network or the coordinator fails. */
 const LOSS_PHASES: Phases = [
   ['backup', 'backup', 'shrink', 'failing-steps', 'failing-steps', 'slow-steps', 'snapshot'],
-  ['rotate', 'rotate', 'restore-snapshot', 'grow', 'grow', 'shrink', 'reboot-all', 'upgrade'],
+  [
+    'rotate',
+    'rotate',
+    'restore-snapshot',
+    'grow',
+    'grow',
+    'shrink',
+    'delete-host',
+    'restore-namespace',
+    'reboot-all',
+    'upgrade',
+  ],
   ['lose', 'lose', 'new-disk', 'reinstall', 'partition', 'partition', 'off', 'coordinator-host-off'],
   ['coordinator-host-lost', 'restore-and-hold', 'restore', 'lease', 'wait', 'cancel', 'retry'],
   ['links-up', 'end-hold', 'wait', 'hour'],

@@ -139,7 +139,8 @@ const findMissingEffect = async (site: ModelSite, run: RunRow): Promise<Effect |
     const machine = site.world.machines.find(({ id }) => id === host)
     if (machine === undefined || skipped.includes(machine.id) || resolved.lost?.[machine.id]) return false
     const { version, role, ports } = stateOf(machine)
-    if (kind === 'k3s-version') return version !== to
+    if (kind === 'k3s-version')
+      return version !== effects.findLast((one) => one.kind === kind && one.host === host)?.to
     if (kind === 'join' || kind === 'role') return role !== to
     if (kind === 'wipe' || kind === 'evacuate-and-wipe') return role !== null
     return kind === 'open-port' && !ports?.some((port) => port.startsWith(`${String(name)} from`))

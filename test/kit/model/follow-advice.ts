@@ -1,4 +1,6 @@
 // A person who knows only what Drover prints, and which machines don't come on.
+import { harming } from './harm.ts'
+import type { Machine } from './machine.ts'
 import { hasCurrentData, isRestoreUnfinished, LOSES_WRITES, wouldLoseNeedlessly } from './needless-loss.ts'
 import { changeIn, STORED_SECRET } from './promises.ts'
 import { addMachine, reinstallMachine } from './recovery-events.ts'
@@ -52,17 +54,27 @@ const enrolAt = async (site: ModelSite, address: string): Promise<string> => {
 
 /** Returns a free machine, or a new one. */
 const findSuccessor = async (site: ModelSite, cluster: ClusterName, taken: readonly string[] = []) => {
+  const { lost = {} } = site.state.clusters.get(cluster)?.resolved ?? {}
   const free = site
     .siteOf(cluster)
     .machines.find(
       ({ id, power, facts, name }) =>
-        site.state.hosts.has(id) && power === 'on' && facts.claim === null && !taken.includes(name),
+        site.state.hosts.has(id) &&
+        !(id in lost) &&
+        power === 'on' &&
+        facts.claim === null &&
+        !taken.includes(name),
     )
   const isMember = free !== undefined && site.membersOf(cluster).includes(free)
-  return (free === undefined || isMember ? await addMachine(site, cluster, 'server') : free).name
+  const { id, name } = free === undefined || isMember ? await addMachine(site, cluster, 'server') : free
+  return site.state.hosts.get(id)?.name ?? name
 }
 
-const runOnTerminal = async (advised: Advised, command: string, agrees: boolean) => {
+export const runOnTerminal = async (
+  advised: Advised,
+  command: string,
+  { agrees, patienceMs = PATIENCE_MS }: { readonly agrees: boolean; readonly patienceMs?: number },
+) => {
   const { site, cluster } = advised
   const taken: string[] = []
   const ask = async (question: string): Promise<string> => {
@@ -72,7 +84,7 @@ const runOnTerminal = async (advised: Advised, command: string, agrees: boolean)
     return question.includes('type the name') ? cluster : 'y'
   }
   const { afterTick } = site
-  const end = site.now + PATIENCE_MS
+  const end = site.now + patienceMs
   site.afterTick = async () => {
     await afterTick()
     if (site.now > end) throw new Error('^C')
@@ -94,11 +106,11 @@ export const findBadAdvice = async (advised: Advised, lines: readonly string[]):
   for (const line of new Set(
     lines.filter((one) => ASKS_FIRST.test(one) && !HAS_LOGIN.test(one) && !one.includes(' && ')),
   )) {
-    const { code, shown } = await runOnTerminal(advised, line, false)
+    const { code, shown } = await runOnTerminal(advised, line, { agrees: false })
     if (code !== 0 && (!DECLINED.test(shown) || shown.includes('\nERROR ')))
       return `has advice that is refused\n${shown}`
     if (LOSES_WRITES.test(shown) && wouldLoseNeedlessly(advised.site, advised.cluster))
-      return `is advised a restore although a running majority has all writes\n${shown}`
+      return harming('data', `is advised a restore although a running majority has all writes\n${shown}`)
   }
   return null
 }
@@ -124,6 +136,12 @@ export const removeByHand = ({ site, cluster }: Advised, node: string): void => 
   k3s.members.delete(node)
 }
 
+/** Does what a command with `sudo` does that stops k3s on a host. */
+export const stopByHand = (machine: Machine): void => {
+  const { facts } = machine
+  machine.facts = { ...facts, k3s: facts.k3s && { ...facts.k3s, state: 'stopped' }, etcd: 'none' }
+}
+
 /** Types a command line as it is printed, and returns what a terminal would show. */
 export const typeLine = async (advised: Advised, line: string) => {
   const { site, memory, cluster } = advised
@@ -136,7 +154,7 @@ export const typeLine = async (advised: Advised, line: string) => {
   let all = ''
   memory.isTyping = true
   for (const command of line.split(' && ')) {
-    const { code, shown } = await runOnTerminal(advised, command, true)
+    const { code, shown } = await runOnTerminal(advised, command, { agrees: true })
     all += shown
     if (code !== 0) break
   }

@@ -7,6 +7,7 @@ import {
   isActive,
   isApiUp,
   isCutOff,
+  isLiveLearner,
   isOnEtcd,
   isServer,
   type K3sSite,
@@ -28,7 +29,8 @@ const failedChecksOf = (site: K3sSite, machine: Machine): ReportedFacts['health'
   if (site.k3s.badChanges.has(machine.startedChange))
     return { k3s: { status: 'failed', reason: 'InvalidConfig' } }
   if (!isServer(machine)) return { k3s: { status: 'failed', reason: 'ServerUnreachable' } }
-  return isApiUp(site) && !isCutOff(site.k3s, machine)
+  const isJoining = machine.facts.k3s?.wasActive !== true || site.k3s.learner?.name === machine.name
+  return isApiUp(site) && !isCutOff(site.k3s, machine) && !isJoining
     ? { k3s: { status: 'failed', reason: 'MemberRemoved' } }
     : { k3s: { status: 'unknown', reason: 'WaitingForPeers' } }
 }
@@ -42,20 +44,20 @@ const applicationsOf = (machine: Machine): ReportedFacts['applications'] => [
 ]
 
 const etcdFactsOf = (site: K3sSite, machine: Machine): Pick<ReportedFacts, 'etcd' | 'peers'> => {
-  if (!isOnEtcd(machine) || !works(site, machine)) return { etcd: null, peers: null }
+  const isLearner = isLiveLearner(site, machine) && isApiUp(site)
+  if (!isOnEtcd(machine) || !(isLearner || works(site, machine))) return { etcd: null, peers: null }
   const voting = site.machines
     .filter((one) => isOnEtcd(one) && works(site, one))
     .map(({ name, ip }) => memberIdOf(name, ip))
   const id = memberIdOf(machine.name, machine.ip)
-  const members = memberListOf(site.k3s)
   return {
     etcd: {
       id,
-      member: 'voter',
-      healthy: true,
+      member: isLearner ? 'learner' : 'voter',
+      healthy: !isLearner,
       leader: voting[0] ?? null,
       raftIndex: site.k3s.writes,
-      members,
+      members: isLearner ? null : memberListOf(site.k3s),
     },
     peers: voting.filter((other) => other !== id),
   }
@@ -69,11 +71,14 @@ export const siteSignatureOf = (site: K3sSite): string =>
   JSON.stringify([
     site.k3s.nodes,
     [...site.k3s.members],
+    site.k3s.learner,
     site.k3s.badChanges.size,
     site.machines.map((machine) => [
       works(site, machine),
       machine.hasComeUp,
+      isLiveLearner(site, machine),
       machine.etcdRecord?.index,
+      machine.applied?.id,
       machine.ip,
       machine.startedIp,
       machine.hasBrokenWorkload,
@@ -81,7 +86,7 @@ export const siteSignatureOf = (site: K3sSite): string =>
   ])
 
 export const factsOf = (site: K3sSite, machine: Machine): ToCoordinatorBody<'facts'> => {
-  const { facts, snapshots, etcdRecord } = machine
+  const { facts, snapshots, etcdRecord, applied } = machine
   const state = isActive(site, machine) ? 'active' : 'starting'
   const k3s = facts.k3s && isK3sUnitRunning(machine) ? ({ ...facts.k3s, state } as const) : facts.k3s
   const message = factsMessageOf({
@@ -99,6 +104,7 @@ export const factsOf = (site: K3sSite, machine: Machine): ToCoordinatorBody<'fac
       ...message.facts,
       ...etcdFactsOf(site, machine),
       ...(etcdRecord && etcdRecord.incarnation === facts.claim?.incarnation && { etcdRecord }),
+      ...(applied && { revision: applied.revision }),
       backupCopies: copiesFingerprintOf(machine),
     },
     cluster: message.cluster && { ready: isServing, nodes: isServing ? 1 : null },
@@ -178,6 +184,7 @@ export const inspect = (
     const { node } = params as { readonly node: string }
     return node in site.k3s.nodes ? [...(site.k3s.ownLabels.get(node) ?? [])] : null
   }
+  if (topic === 'namespace') return site.k3s.volume.isDeleted ? null : { createdAt: 0, isTerminating: false }
   if (topic === 'host-loss') return hostLossOf(site)
   return EMPTY_REPORTS[topic] ?? new Error(`${topic} isn't simulated`)
 }

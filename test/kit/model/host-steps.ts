@@ -1,13 +1,20 @@
 // Runs steps on a machine. A step has its predicted effect, but only if the machine's cluster allows it.
-import type { ErrorCode, Json, Order, OrderReport, StepParams } from '@drover/protocol'
+import {
+  type ErrorCode,
+  isSameJson,
+  type Json,
+  type Order,
+  type OrderReport,
+  type StepParams,
+} from '@drover/protocol'
 import type { TestCoordinator } from '../coordinator/coordinator.ts'
 import { executeScriptedOrder } from '../coordinator/scripted-orders.ts'
 import { sealTokens } from '../coordinator/seal-tokens.ts'
 import { dateNewSnapshots, TRANSFERS } from './host-backups.ts'
-import { joinEtcd, type K3sSite, works } from './k3s-cluster.ts'
+import { joinEtcd, type K3sSite, promoteLearner, removeMember, works } from './k3s-cluster.ts'
 import { bootIdOf, CERTIFICATE_LIFETIME_MS, type Machine, startK3s } from './machine.ts'
 import { findObstacle, undoStart } from './obstacles.ts'
-import { applyVolumeStep, restoreBinding } from './volume.ts'
+import { applyVolumeStep, namespaceReportOf, restoreBinding } from './volume.ts'
 
 /** `losses` collects the data that steps have destroyed. */
 export type StepSite = K3sSite & {
@@ -26,7 +33,8 @@ type Node = K3sSite['k3s']['nodes'][string]
 const TIME_LIMIT_MS = 300_000
 /** A machine doesn't keep its tokens, so it reports these to a database that has missed a rotation. */
 const READ_TOKENS = { server: 'read', agent: 'read' }
-const NEEDS_API = /^(?:node\.|etcd\.(?:remove|promote)|kubeconfig\.|workload\.|volume\.(?:re)?bind)/
+const NEEDS_API =
+  /^(?:node\.|etcd\.(?:remove|promote)|kubeconfig\.|namespace\.|workload\.|volume\.(?:re)?bind)/
 
 const onNode =
   (change: (node: Node, params: Params) => Json | void): Effect =>
@@ -49,6 +57,7 @@ const restore: Effect = ({ k3s, losses }, machine, params) => {
   machine.lastWrite = k3s.writes
   k3s.incarnation = incarnation
   k3s.members.clear()
+  k3s.learner = null
   if (datastore === 'etcd') k3s.members.set(machine.name, machine.ip)
 }
 
@@ -74,11 +83,10 @@ const EFFECTS: Readonly<Record<string, Effect>> = {
   'node.delete': ({ k3s }, _machine, { node }) => {
     k3s.ownLabels.delete(String(node))
     Reflect.deleteProperty(k3s.nodes, String(node))
-    k3s.members.delete(String(node))
   },
-  'etcd.remove': ({ k3s }, _machine, { ip }) => {
-    for (const [name, address] of k3s.members) if (address === ip) k3s.members.delete(name)
-  },
+  'namespace.read': ({ k3s }) => ({ report: namespaceReportOf(k3s.volume) }),
+  'namespace.restore': (_site, _machine, { pass }) =>
+    pass === 'final' ? { restored: { kinds: { Secret: 1 }, differences: [] } } : {},
   'k3s.restore': restore,
   'k3s.to-etcd': ({ k3s, now }, machine) => {
     startK3s(machine, now)
@@ -86,7 +94,8 @@ const EFFECTS: Readonly<Record<string, Effect>> = {
   },
   'k3s.uninstall': ({ k3s, losses }, machine) => {
     machine.etcdRecord = undefined
-    if (k3s.volume.node === machine.name) losses.push('shop/data')
+    machine.applied = undefined
+    if (k3s.volume.node === machine.name && !k3s.volume.isDeleted) losses.push('shop/data')
   },
   'packages.upgrade': (_site, machine) => {
     if (machine.hasNewKernel)
@@ -138,7 +147,7 @@ const start = (site: StepSite, machine: Machine, step: Step): Outcome => {
   const { noWait } = step.order.params as StepParams<'k3s.start'>
   const wasActive = machine.facts.k3s?.wasActive === true
   if (!step.hasApplied) beginStart(site, machine, step)
-  joinEtcd(site, machine)
+  joinEtcd(site, machine, site.now)
   const isUp = works(site, machine)
   const { k3s } = machine.facts
   machine.facts = { ...machine.facts, k3s: k3s && { ...k3s, wasActive: wasActive || isUp } }
@@ -185,11 +194,25 @@ const stopEtcd = async (site: StepSite, machine: Machine, order: Order): Promise
 }
 
 /** A step that fails has changed nothing. */
-const isFailing = ({ now }: StepSite, machine: Machine, { order, hasApplied }: Step): boolean => {
+const isFailing = (machine: Machine, { order, hasApplied }: Step): boolean => {
   if (machine.failingSteps === 0 || order.run === null || hasApplied) return false
   machine.failingSteps -= 1
-  machine.failedAt = now
   return true
+}
+
+/** Returns false while etcd refuses what a step asks of it. */
+const changeMembers = (site: StepSite, { kind, params }: Order): boolean => {
+  const { node = '', ip } = params as { readonly node?: string; readonly ip?: string }
+  const { members, learner } = site.k3s
+  if (kind === 'node.delete') return removeMember(site, node)
+  if (kind === 'etcd.remove') {
+    const [name = ''] =
+      learner?.ip === ip ? [learner?.name] : ([...members].find(([, at]) => at === ip) ?? [])
+    return removeMember(site, name)
+  }
+  if (kind !== 'etcd.promote') return true
+  if (learner?.ip === ip) promoteLearner(site)
+  return [...members.values()].includes(ip ?? '')
 }
 
 const run = async (site: StepSite, machine: Machine, step: Step): Promise<Outcome> => {
@@ -201,6 +224,7 @@ const run = async (site: StepSite, machine: Machine, step: Step): Promise<Outcom
   const needsApi =
     NEEDS_API.test(kind) || (kind === 'snapshot.take' && machine.facts.k3s?.datastore === 'etcd')
   if (needsApi && !works(site, machine)) return giveUpLater(site, step, 'step.timeout')
+  if (!changeMembers(site, step.order)) return giveUpLater(site, step, 'step.timeout')
   return apply(site, machine, step.order)
 }
 
@@ -209,7 +233,7 @@ const advance = async (site: StepSite, machine: Machine, step: Step): Promise<Ou
   const { kind, params } = step.order as { readonly kind: string; readonly params: Params }
   if (params['powerOff'] !== true && site.now < machine.slowUntil) return null
   if (kind === 'host.reboot') return reboot(machine, step)
-  if (isFailing(site, machine, step)) return { code: 'step.tool' }
+  if (isFailing(machine, step)) return { code: 'step.tool' }
   const code = findObstacle(site, machine, step.order)
   if (code === null) return run(site, machine, step)
   return kind === 'node.drain' ? giveUpLater(site, step, code) : { code }
@@ -234,6 +258,11 @@ export const receiveOrder = (machine: Machine, order: Order, now: number): void 
   machine.outbox.set(order.id, machine.results.get(order.id) ?? { ...about, state: 'received' })
 }
 
+const recordRevision = (machine: Machine, order: Order): void => {
+  const isNew = order.revision !== undefined && !isSameJson(order.revision, machine.applied?.revision)
+  if (isNew && machine.facts.claim !== null) machine.applied = order
+}
+
 /** Advances a machine's steps, and queues the results of those that have ended. Returns those steps. */
 export const runSteps = async (site: StepSite, machine: Machine): Promise<readonly Order[]> => {
   const ended: Order[] = []
@@ -252,6 +281,8 @@ export const runSteps = async (site: StepSite, machine: Machine): Promise<readon
             evidence: '',
             undone: outcome.code === 'k3s.no-rollback' ? 'irreversible' : 'undone',
           }
+    if ('result' in outcome) recordRevision(machine, step.order)
+    else if (step.order.run !== null) machine.failed = { order: step.order, at: site.now }
     machine.running.delete(id)
     machine.results.set(id, report)
     machine.outbox.set(id, report)

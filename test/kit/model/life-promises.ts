@@ -5,6 +5,7 @@ import { rulesetAllows } from '@drover/protocol/firewall'
 import { volumeStatesOf } from '../../../packages/coordinator/src/backups/volumes/volume-state.ts'
 import { isSnapshotFutureDated } from '../../../packages/coordinator/src/core/backups/retention.ts'
 import { overviewFeedOf } from '../../../packages/coordinator/src/health/overview/feed.ts'
+import { harming } from './harm.ts'
 import { isConnected, type Machine } from './machine.ts'
 import { createAdviceCheck } from './needless-loss.ts'
 import type { ModelSite } from './site.ts'
@@ -35,12 +36,12 @@ const admitsAdmin = ({ lans }: ModelSite, { committedRules: rules, site }: Machi
 
 const checkAdminAccess = (site: ModelSite): string | null => {
   const closed = CLUSTERS.flatMap((name) => site.membersOf(name)).find((one) => !admitsAdmin(site, one, 22))
-  return closed === undefined ? null : `the admins can't reach SSH on ${closed.name}`
+  return closed === undefined ? null : harming('down', `the admins can't reach SSH on ${closed.name}`)
 }
 
 const checkLosses = ({ losses, namedLosses }: ModelSite): string | null => {
   const unnamed = losses.find((data) => !namedLosses.has(data))
-  return unnamed === undefined ? null : `lost without a warning: ${unnamed}`
+  return unnamed === undefined ? null : harming('data', `lost without a warning: ${unnamed}`)
 }
 
 const IMPOSSIBLE_COUNT = /(?<![\w.:+-])-\d|\bof (?:its|the) 0\b|\b1 servers|NaN|Infinity|undefined/
@@ -94,7 +95,9 @@ const createBackupCheck = (site: ModelSite): Check => {
       left.some((one) => one.series === series && one.day === day)
     const early = before.find((backup) => Math.floor(site.now / DAY) - backup.day < 7 && !isLeft(backup))
     before = left
-    return early === undefined ? null : `a day's last backup of ${early.series} went within a week`
+    return early === undefined
+      ? null
+      : harming('data', `a day's last backup of ${early.series} went within a week`)
   }
 }
 

@@ -1,9 +1,16 @@
 import { hash } from 'node:crypto'
-import type { FirewallRules, Order, OrderReport, SnapshotFact } from '@drover/protocol'
+import {
+  type EtcdRecord,
+  type FirewallRules,
+  nodeNameFromConfig,
+  type Order,
+  type OrderReport,
+  serverUrlFromConfig,
+  type SnapshotFact,
+} from '@drover/protocol'
 import { makeScriptedHost } from '../coordinator/scripted-host.ts'
 import type { ScriptedHost } from '../coordinator/scripted-host-types.ts'
 import type { ClusterName } from './specs.ts'
-import type { EtcdRecord } from '@drover/protocol'
 
 /** Everything about a machine that can change, as plain data. */
 type MachineState = {
@@ -21,8 +28,8 @@ type MachineState = {
   isPartitioned: boolean
   /** This many of its next steps fail. */
   failingSteps: number
-  /** When the last of those has failed. */
-  failedAt: number
+  /** The last of its runs' steps that has failed, and when. */
+  failed: { readonly order: Order; readonly at: number } | null
   /** It is `off` only in that no program runs. Its kernel answers until the next boot. */
   isHung: boolean
   /** It accepts a poweroff, and stays on. */
@@ -37,6 +44,9 @@ type MachineState = {
   hasNewKernel: boolean
   /** The node IP with which its k3s was last started. */
   startedIp: string | null
+  /** The server's URL with which its k3s agent was last started, and the servers that it has learned of since. */
+  joinUrl: string | null
+  knownServers: readonly string[]
   /** The number of the change with which its k3s was last started. */
   startedChange: number
   /** Its facts when its k3s last ran with the settings and the binary on disk. */
@@ -52,6 +62,8 @@ type MachineState = {
   lastWrite: number
   /** The last member list that its etcd has given its Drover agent. */
   etcdRecord: EtcdRecord | undefined
+  /** The first step that it has done for its last revision of the spec. */
+  applied: Order | undefined
   certificatesEndAt: number
   renewedAt: number
   /** The steps that have begun and not ended. Like a journal, they survive a power cut. */
@@ -95,7 +107,7 @@ export const makeMachine = ({ name, ip, site, role }: Place, now: number, hostSe
   isLinkDown: false,
   isPartitioned: false,
   failingSteps: 0,
-  failedAt: 0,
+  failed: null,
   isHung: false,
   ignoresPowerOff: false,
   failsPulls: false,
@@ -104,6 +116,8 @@ export const makeMachine = ({ name, ip, site, role }: Place, now: number, hostSe
   clockOffsetMs: 0,
   hasNewKernel: false,
   startedIp: null,
+  joinUrl: null,
+  knownServers: [],
   startedChange: 0,
   lastWorking: null,
   lastWorkingIp: null,
@@ -112,6 +126,7 @@ export const makeMachine = ({ name, ip, site, role }: Place, now: number, hostSe
   hasComeUp: false,
   lastWrite: 0,
   etcdRecord: undefined,
+  applied: undefined,
   certificatesEndAt: now + CERTIFICATE_LIFETIME_MS,
   renewedAt: 0,
   running: new Map(),
@@ -145,6 +160,10 @@ export const isK3sUnitRunning = ({ power, facts }: Machine): boolean =>
 export const startK3s = (machine: Machine, now: number): void => {
   machine.starts += 1
   machine.startedIp = configuredIpOf(machine)
+  // The Node and the etcd member go by this name, whatever the coordinator calls the host.
+  Object.assign(machine, { name: nodeNameFromConfig(machine.facts.config?.text ?? '') ?? machine.name })
+  const joinUrl = serverUrlFromConfig(machine.facts.config?.text ?? '')
+  if (joinUrl !== machine.joinUrl) Object.assign(machine, { joinUrl, knownServers: [] })
   const change = Number(/max-pods=(\d+)/.exec(machine.facts.config?.text ?? '')?.[1] ?? 0)
   if (change !== machine.startedChange) machine.changedInBoot = machine.boots
   machine.startedChange = change

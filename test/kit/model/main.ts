@@ -1,4 +1,4 @@
-// Runs random sequences on every core, and reports the failures, the rate, and how often events met.
+// Runs random sequences on every core, and reports the failures by harm, the rate, and how often events met.
 // Usage: node test/kit/model/main.ts [--first SEED] [--count N] [--minutes M] [--workers W] [--no-shrink]
 import { fork } from 'node:child_process'
 import { once } from 'node:events'
@@ -6,6 +6,7 @@ import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
 import { createMemoryTmpdir } from '../../../scripts/test/memory-tmpdir.ts'
 import { choicesOf, hostSeedOf, isFleetSeed, type Step } from './draw.ts'
+import { harming, harmOf, HARMS } from './harm.ts'
 import { checkSeed, createTemplateFor } from './sequences.ts'
 
 type Result = { readonly seed: number; readonly report: string | null; readonly effective: readonly Step[] }
@@ -37,7 +38,7 @@ const work = async (worker: number): Promise<void> => {
     const effective: Step[] = []
     const inspect = async (_: unknown, steps: readonly Step[]) => effective.push(...steps)
     const report = await checkSeed(template, seed, { shrinks: !options['no-shrink'], inspect }).catch(
-      (error: unknown) => `seed ${String(seed)} threw ${String((error as Error).stack)}`,
+      (error: unknown) => `seed ${String(seed)}: ${harming('model', String((error as Error).stack))}`,
     )
     process.send?.({ seed, report, effective } satisfies Result)
   }
@@ -78,6 +79,12 @@ const printTotals = (results: readonly Result[]): void => {
     `${String(counts.filter((count) => count > 0).length)} of ${String(pairs.length)} pairs of events met:`,
     `at least ${String(counts[0])} times, median ${String(counts[counts.length >> 1])}`,
   )
+  for (const [harm, title] of Object.entries(HARMS)) {
+    const seeds = results.flatMap(({ seed, report }) =>
+      report !== null && harmOf(report) === harm ? seed : [],
+    )
+    console.log([`${title}: ${String(seeds.length)}`, ...seeds.toSorted((a, b) => a - b)].join('  '))
+  }
   console.log(`${String(results.length)} sequences, ${String(failed)} failed; ${String(perHour)} an hour`)
   if (failed > 0) process.exitCode = 1
 }

@@ -20,6 +20,20 @@ const LIFE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
     'power-on home',
     'hour home',
   ],
+  'an agent that boots while its server has a new address follows it': [
+    'power-cut edge',
+    'lease edge 0',
+    'power-on edge',
+    'hour edge',
+  ],
+  'an automatic move goes on once a server is back that it has waited for in vain': [
+    'lease edge 1',
+    'off edge 0',
+    'hour edge',
+    'on edge 0',
+    'hour edge',
+    'hour edge',
+  ],
   'a host that stays on after a shutdown alerts': ['ignore-poweroff edge', 'shutdown edge', 'hour edge'],
 }
 

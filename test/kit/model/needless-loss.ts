@@ -1,6 +1,7 @@
 // No advice may lose writes that a majority of the servers has.
-import { quorumOf } from '@drover/protocol'
+import { quorumOf } from '../etcd-model/member.ts'
 import { findPrintedCommands, splitAdvice } from '../printed-commands.ts'
+import { harming } from './harm.ts'
 import { hasClusterData, isApiUp, isServer } from './k3s-cluster.ts'
 import { isConnected, type Machine } from './machine.ts'
 import type { ModelSite } from './site.ts'
@@ -56,6 +57,9 @@ export const createAdviceCheck = (site: ModelSite, cluster: ClusterName): (() =>
     const restore = commands.find((command) => command.includes(`drover restore ${cluster}`))
     return restore === undefined
       ? null
-      : `${cluster} is advised a restore although a running majority has all writes: ${restore}`
+      : harming(
+          'data',
+          `${cluster} is advised a restore although a running majority has all writes: ${restore}`,
+        )
   }
 }

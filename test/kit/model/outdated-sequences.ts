@@ -2,6 +2,14 @@ import type { Step } from './draw.ts'
 
 /** Short sequences that once broke a promise, because the coordinator's knowledge of its hosts was outdated. */
 export const OUTDATED_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
+  'the only server is lost after a shrinking that the database has missed': [
+    'backup home',
+    'shrink home 5',
+    'wait home',
+    'lose home 0',
+    'restore home',
+    'lose home 2',
+  ],
   'a server is lost after a move and a repair that the database has missed': [
     'hang home 1',
     'early-move home 5',

@@ -9,6 +9,15 @@ const duringRepair = (ticks: number): readonly Step[] => [
 
 /** Short sequences that once broke a promise. */
 export const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
+  'an agent that moves with a downloaded upgrade gets a later one afterwards': [
+    'upgrade edge',
+    'upgrade edge',
+    'power-cut edge',
+    'lease edge 1',
+    'power-on edge',
+    'cancelled-upgrade edge 1',
+    'hour edge',
+  ],
   'a cluster with a waiting upgrade is shut down, and returns behind a new router': [
     'upgrade home',
     'shutdown home',

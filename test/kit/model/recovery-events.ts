@@ -73,6 +73,7 @@ const backUpDatabase: Action = async ({ site, memory }) => {
 const restoreDatabase: Action = async ({ site, memory }) => {
   if (memory.backup === null) return
   const { backup } = memory
+  site.restore = { at: site.now, isConfirmed: false }
   await site.restartWith(() => restoreDatabaseBackup(site, backup))
   // The coordinator can't answer for a shutdown that began after its backup.
   const runs = await readRuns(site.coordinator.context.db)
@@ -84,7 +85,9 @@ const restoreDatabase: Action = async ({ site, memory }) => {
 
 const endHold: Action = async ({ site }) => {
   const { digest, since } = (await site.api('GET /api/v1/recovery')).json
-  if (since !== null) await site.api('POST /api/v1/recovery/confirmation', { digest })
+  if (since === null || site.restore === null) return
+  const { status } = await site.api('POST /api/v1/recovery/confirmation', { digest })
+  site.restore.isConfirmed ||= status < 300
 }
 
 /** The coordinator's host hangs for half an hour, and a person then gives it a power cycle. */

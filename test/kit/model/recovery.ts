@@ -1,8 +1,9 @@
 // The end of a sequence: the faults stop, and a person does what the status says, and nothing else.
 import type { Summary } from '@drover/protocol/summary'
 import { findPrintedCommands, splitAdvice } from '../printed-commands.ts'
-import { type Advised, findBadAdvice, removeByHand, typeLine } from './follow-advice.ts'
-import { boot, type Machine } from './machine.ts'
+import { type Advised, findBadAdvice, removeByHand, stopByHand, typeLine } from './follow-advice.ts'
+import { harming } from './harm.ts'
+import { boot, isK3sUnitRunning, type Machine } from './machine.ts'
 import type { ModelSite } from './site.ts'
 import { CLUSTERS, type ClusterName, HOUR, MINUTE } from './specs.ts'
 import { findWorldFault } from './world-health.ts'
@@ -53,6 +54,7 @@ type Advice =
   | { readonly turnOn: readonly Machine[] }
   | { readonly command: string }
   | { readonly remove: string }
+  | { readonly stop: Machine }
 
 /** Returns the first thing that the status says to do. */
 const readAdvice = (status: string, machines: readonly Machine[]): Advice | null => {
@@ -66,6 +68,10 @@ const readAdvice = (status: string, machines: readonly Machine[]): Advice | null
     if (command !== undefined) return { command }
     const remove = /kubectl delete node ([\w-]+)/.exec(paragraph)?.[1]
     if (remove !== undefined) return { remove }
+    const stop = machines.find(
+      (machine) => isK3sUnitRunning(machine) && paragraph.includes(`${machine.name} `),
+    )
+    if (stop !== undefined && /sudo \S*k3s-killall\.sh/.test(paragraph)) return { stop }
   }
   return null
 }
@@ -135,6 +141,7 @@ const findHiddenFault = async (advised: Advised): Promise<string | undefined> =>
 const follow = async (advised: Advised, advice: Advice): ReturnType<typeof typeLine> => {
   if ('command' in advice) return typeLine(advised, advice.command)
   if ('remove' in advice) removeByHand(advised, advice.remove)
+  else if ('stop' in advice) stopByHand(advice.stop)
   else for (const machine of advice.turnOn) boot(machine, advised.site.now)
   return { shown: '', losesNeedlessly: false }
 }
@@ -164,7 +171,7 @@ const recoverCluster = async (advised: Advised): Promise<string | null> => {
     }
     const { shown, losesNeedlessly } = await follow(advised, advice)
     transcript += shown
-    if (losesNeedlessly) return report('is restored although a majority has all writes')
+    if (losesNeedlessly) return report(harming('data', 'is restored although a majority has all writes'))
   }
 }
 

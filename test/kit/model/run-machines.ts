@@ -45,7 +45,7 @@ export const runMachines = async (site: StepSite): Promise<Progress> => {
     await sendResults(link)
     sessionChanges.push(await updateSession(link))
   }
-  advanceK3s(site)
+  advanceK3s(site, now)
   // Only a report from after a step's result ends the step for the planner.
   coordinator.clock.advance(1)
   for (const link of links) await sendReports(link)

@@ -2,6 +2,8 @@ import { formatDuration } from '@drover/protocol/summary'
 import { readRuns } from '../../../packages/coordinator/src/store/runs.ts'
 import { ACTIONS } from './actions.ts'
 import { drawSequence, type EventName, hostSeedOf, isFleetSeed, SHOPS, type Step } from './draw.ts'
+import { harming } from './harm.ts'
+import { isApiUp } from './k3s-cluster.ts'
 import { createLifeCheck } from './life-promises.ts'
 import { createPromiseCheck, noDecisions } from './promises.ts'
 import { recover } from './recovery.ts'
@@ -123,7 +125,9 @@ export const runSequence = async (
     }
     await inspect?.(site, effective, scope)
     const unhealthy = await end(scope)
-    return unhealthy === null ? null : await withStatus(site, unhealthy)
+    if (unhealthy === null) return null
+    const isDown = CLUSTERS.some((name) => unhealthy.startsWith(name) && !isApiUp(site.siteOf(name)))
+    return await withStatus(site, isDown ? harming('down', unhealthy) : unhealthy)
   } catch (error) {
     if (error instanceof BrokenPromise)
       return await withStatus(site, `${error.message}\nin step ${String(begun)}`)

@@ -88,6 +88,8 @@ export class ModelSite {
   readonly namedLosses = new Set<string>()
   /** Counts the accepted requests and commands that change something, and the coordinator's restarts. */
   changes = 0
+  /** When its database was last restored, and whether a person has confirmed that. */
+  restore: { readonly at: number; isConfirmed: boolean } | null = null
   afterTick = async (): Promise<void> => undefined
   #tasks: TaskDriver | null = null
   #quietTicks = 0
@@ -240,6 +242,7 @@ export class ModelSite {
     const onSleep = (): Promise<void> => this.tick(Math.min(this.#tickMs, HOUR))
     const result = await runCliAgainst({ coordinator, token, onSleep, ...person }, argv)
     if (result.code === 0 && argv[0] !== 'status') this.changes += 1
+    if (result.code === 0 && argv[1] === 'confirm' && this.restore !== null) this.restore.isConfirmed = true
     return result
   }
 

@@ -117,6 +117,7 @@ const findSnapshotBackup: FindDue = (site, cluster) => {
 
 const findClaimBackup: FindDue = (site, cluster) => {
   const { volume, backedUpAt } = site.siteOf(cluster).k3s
+  if (volume.isDeleted) return null
   if ((backedUpAt['volume.backup'] ?? Infinity) >= site.nextBackupAt - SNAPSHOTS.everyMs) return null
   const host = joinedMachinesOf(site, cluster).find(({ name }) => name === volume.node)
   if (host === undefined || !areAllWell(site, cluster)) return null

@@ -1,6 +1,8 @@
-// The only reasons for which upkeep may wait. A goal that has stopped is none of them.
-import { compareK3sVersions, type Order, STEPS, type StepClass, toTypedOrder } from '@drover/protocol'
-import { isDbRestoreUnconfirmed } from '../../../packages/coordinator/src/fleet/state/recovery.ts'
+// The only reasons for which upkeep may wait. Each is judged by the machines and by what people have done, belongs
+// to this very upkeep, and has an end. A goal that has stopped is none of them.
+import { type Order, type Plan, STEPS, type StepClass, toTypedOrder } from '@drover/protocol'
+import { appliedRevisionOf } from '../../../packages/coordinator/src/fleet/state/applied-revisions.ts'
+import { readPlan } from '../../../packages/coordinator/src/store/plans.ts'
 import { readRuns, type RunRow } from '../../../packages/coordinator/src/store/runs.ts'
 import { isConnected, type Machine } from './machine.ts'
 import type { ModelSite } from './site.ts'
@@ -15,45 +17,67 @@ export type Case = {
   readonly since: number
 }
 
-/** `runs` are the cluster's, newest first. */
-type Holds = Readonly<Record<string, (one: Case & { readonly runs: readonly RunRow[] }) => boolean>>
+/** The status must have a finding with one of these codes, or be about this run. */
+export type Hold = { readonly name: string; readonly codes: readonly string[]; readonly run?: string }
+
+type Evidence = Case & {
+  /** The cluster's runs, newest first. */
+  readonly runs: readonly RunRow[]
+  /** The newest run whose plan has this very upkeep, unless that is done. */
+  readonly own: RunRow | undefined
+}
+
+type Excuse = {
+  /** Returns the run that holds the upkeep, or whether something else does. */
+  readonly applies: (evidence: Evidence) => RunRow | boolean | undefined
+  /** Other findings than the upkeep's own that may show it. */
+  readonly codes?: readonly string[]
+}
+
+/** Returns what holds some upkeep, or null. */
+export const findHold = async (one: Case): Promise<Hold | null> => {
+  const runs = await readRuns(one.site.coordinator.context.db, { cluster: one.cluster })
+  const evidence = { ...one, runs, own: await findOwnRun(one, runs) }
+  for (const [name, { applies, codes = [] }] of Object.entries(EXCUSES[one.due.kind])) {
+    const found = applies(evidence) ?? false
+    if (found === false) continue
+    return { name, codes: [...BLOCKED[one.due.kind], ...codes], ...(found !== true && { run: found.id }) }
+  }
+  return null
+}
+
+/** The findings that say why some upkeep doesn't happen. */
+const BLOCKED: Readonly<Record<Due['kind'], readonly string[]>> = {
+  'address-move': ['finding.move-waits', 'finding.move-refused', 'finding.address-move-unfinished'],
+  repair: ['finding.repair-blocked', 'finding.repair-unfinished'],
+  renewal: ['finding.renewal-blocked'],
+  'snapshot-backup': [],
+  'claim-backup': [],
+}
+
+const findOwnRun = async ({ site, due }: Case, runs: readonly RunRow[]): Promise<RunRow | undefined> => {
+  const hasIt = ({ resolved }: Plan): boolean =>
+    due.machines.some(({ id, ip }) =>
+      due.kind === 'repair' ? resolved.lost?.[id] !== undefined : resolved.node[id]?.ip === ip,
+    )
+  const run = runs.find(
+    ({ kind, state }) => ['spec', 'upkeep', 'recover'].includes(kind) && state.kind !== 'superseded',
+  )
+  const isOwn =
+    run !== undefined && isUnfinished(run) && hasIt(await readPlan(site.coordinator.context.db, run.planId))
+  return isOwn ? run : undefined
+}
 
 const isUnfinished = ({ state }: RunRow): boolean => state.kind !== 'done' && state.kind !== 'superseded'
 
-const isStoppedByPerson = ({ state }: RunRow): boolean =>
-  state.kind === 'cancelled' || state.kind === 'paused'
+const isByPerson = ({ origin }: RunRow): boolean => /^(?:user|rollout)/.test(origin)
 
 const isExclusive = ({ state }: ModelSite, { kind, cluster, endedAt }: RunRow): boolean =>
   kind === 'rotate'
     ? [...state.requests.values()].some(
         (one) => one.cluster === cluster && one.kind === 'rotate' && one.params.what === 'ca',
       )
-    : kind === 'restore' || (kind === 'shutdown' && endedAt === null)
-
-/** A server gets the cluster's tokens, so only a person's plan records one that a restored database lacks. */
-const hasUnrecordedMember = (site: ModelSite, cluster: ClusterName): boolean => {
-  const { k3s, machines } = site.siteOf(cluster)
-  const { roles = {} } = site.state.clusters.get(cluster)?.resolved ?? {}
-  return machines.some(({ id, name, power }) => power === 'on' && k3s.members.has(name) && !(id in roles))
-}
-
-const OF_ALL: Holds = {
-  'a restored database': ({ site, cluster }) =>
-    isDbRestoreUnconfirmed(site.state) ||
-    hasUnrecordedMember(site, cluster) ||
-    (site.state.clusters.get(cluster)?.resolved.incarnation ?? 0) < site.world.k3s[cluster].incarnation ||
-    site
-      .siteOf(cluster)
-      .machines.some(({ id, power, facts }) => power !== 'lost' && facts.k3s && !site.state.hosts.has(id)),
-  'an exclusive run': ({ site, cluster }) =>
-    [site.state.runs.get(cluster), site.state.specRuns.get(cluster)].some(
-      (run) => run !== undefined && isUnfinished(run) && isExclusive(site, run),
-    ),
-}
-
-/** Steps fail at random only when they begin, and only those of runs. */
-const lastFailedOrderOf = ({ ledger, failedAt }: Machine): Order | undefined =>
-  ledger.findLast(({ run, createdAt }) => run !== null && createdAt <= failedAt)
+    : (kind === 'restore' || kind === 'shutdown') && endedAt === null
 
 const isHarmless = (order: Order): boolean => {
   const typed = toTypedOrder(order)
@@ -62,28 +86,45 @@ const isHarmless = (order: Order): boolean => {
   return ['observe', 'prepare'].includes(classOf(typed.params))
 }
 
-/** The runs that move or replace hosts. */
-const UPKEEP_KINDS: readonly RunRow['kind'][] = ['spec', 'upkeep', 'recover']
+/** These hold whatever restarts k3s, but no backup. */
+const OF_RESTARTS: Readonly<Record<string, Excuse>> = {
+  'a restore of the database, until a person confirms it': {
+    applies: ({ site }) => site.restore?.isConfirmed === false,
+    codes: ['finding.restore-unconfirmed'],
+  },
+  'an exclusive run, until it ends': {
+    applies: ({ site, runs }) => runs.find((run) => isUnfinished(run) && isExclusive(site, run)),
+  },
+}
 
-/**
- * A failed step excuses upkeep only while the step's run is unfinished. If a policy has started that run and
- * the step is harmless, it must be repeated within an hour.
- */
-const hasFailedForUpkeep: Holds[string] = ({ site, cluster, since, runs }) =>
-  site.siteOf(cluster).machines.some((machine) => {
-    const order = machine.failedAt >= since ? lastFailedOrderOf(machine) : undefined
-    const run = runs.find(({ id }) => id === order?.run)
-    if (order === undefined || run === undefined) return false
-    if (!UPKEEP_KINDS.includes(run.kind) || !isUnfinished(run)) return false
-    const mustRepeat = ['repair', 'follow-addresses'].includes(run.origin) && isHarmless(order)
-    return !mustRepeat || site.now - machine.failedAt <= HOUR
-  })
-
-/** A person's apply begins with the upkeep that is due. */
-const OF_RUNS: Holds = {
-  'its own run, which a person has stopped': ({ runs, since }) =>
-    runs.some((run) => run.startedAt >= since && isStoppedByPerson(run)),
-  'its own failing steps': hasFailedForUpkeep,
+const OF_RUNS: Readonly<Record<string, Excuse>> = {
+  ...OF_RESTARTS,
+  'a spec that the restored database lacks, until a person applies one': {
+    applies: ({ site, cluster, runs }) => {
+      const stored = site.state.clusters.get(cluster)
+      const isLost = ({ applied }: Machine): boolean =>
+        applied !== undefined &&
+        applied.revision?.digest !== (stored && appliedRevisionOf(stored).digest) &&
+        !runs.some(({ id }) => id === applied.run)
+      const restoredAt = site.restore?.at ?? -Infinity
+      const isApplied = runs.some(
+        (run) => run.kind === 'spec' && isByPerson(run) && run.startedAt > restoredAt,
+      )
+      return site.restore !== null && !isApplied && site.membersOf(cluster).some(isLost)
+    },
+    codes: ['finding.revision-unknown'],
+  },
+  'its own run, which a person has stopped': {
+    applies: ({ own }) => (own?.state.kind === 'cancelled' || own?.state.kind === 'paused') && own,
+  },
+  // A policy's run must repeat a harmless step within an hour.
+  "its own run's failed step": {
+    applies: ({ site, cluster, own }) =>
+      site.siteOf(cluster).machines.some(({ failed }) => {
+        if (own === undefined || failed?.order.run !== own.id) return false
+        return isByPerson(own) || !isHarmless(failed.order) || site.now - failed.at <= HOUR
+      }) && own,
+  },
 }
 
 const networkOf = (ip: string | null): string | undefined => ip?.replace(/\.\d+$/, '')
@@ -107,79 +148,74 @@ const hasUnansweredStep = (run: RunRow, { id }: Machine): boolean =>
     ([key, { done, failed }]) => RISKY_STEP.test(key) && key.includes(id) && done + failed === 0,
   )
 
-const isOffOnPurpose = ({ ledger, running }: Machine): boolean =>
-  [...running.values()].some(({ order }) => order.kind === 'host.reboot') ||
-  ledger.at(-1)?.kind === 'host.reboot'
-
-const HOLDS: Readonly<Record<Due['kind'], Holds>> = {
+const EXCUSES: Readonly<Record<Due['kind'], Readonly<Record<string, Excuse>>>> = {
   'address-move': {
-    'its own approved move, which a person has cancelled': ({ site, cluster, due, runs }) =>
-      runs[0]?.state.kind === 'cancelled' &&
-      due.machines.every(({ id, ip }) => site.state.clusters.get(cluster)?.resolved.node[id]?.ip === ip),
     ...OF_RUNS,
-    'a new network': ({ due }) =>
-      due.machines.some(({ ip, lastWorkingIp }) => networkOf(ip) !== networkOf(lastWorkingIp)),
-    'three moves within a day': ({ site, runs }) => countWithinDay(runs, 'follow-addresses', site.now) >= 3,
-    "its own host's bad option": ({ site, cluster, due }) =>
-      due.machines.some(({ startedChange }) => site.world.k3s[cluster].badChanges.has(startedChange)),
+    'a new network, until a person applies the spec': {
+      applies: ({ due, own }) =>
+        own === undefined &&
+        due.machines.some(({ ip, lastWorkingIp }) => networkOf(ip) !== networkOf(lastWorkingIp)),
+      codes: ['finding.address-gone', 'finding.cluster-moved'],
+    },
+    'three moves within a day': {
+      applies: ({ site, runs }) => countWithinDay(runs, 'follow-addresses', site.now) >= 3,
+    },
+    "its own host's bad option": {
+      applies: ({ site, cluster, due }) =>
+        due.machines.some(({ startedChange }) => site.world.k3s[cluster].badChanges.has(startedChange)),
+    },
   },
   repair: {
-    'a restored database that lacks the dead server': ({ site, cluster, due: { machines } }) =>
-      site.world.k3s[cluster].members.has(machines[0].name) &&
-      site.state.clusters.get(cluster)?.resolved.roles[machines[0].id] === undefined,
-    // The spare would need a k3s that no approval in this database names.
-    'a restored database that lacks an upgrade': ({ site, cluster }) => {
-      const approved = site.state.clusters.get(cluster)?.spec.k3s.version ?? ''
-      const isAhead = ({ facts: { k3s } }: Machine): boolean =>
-        k3s?.role === 'server' && compareK3sVersions(k3s.runs ?? approved, approved) > 0
-      return site.state.specRuns.get(cluster)?.state.kind === 'done' && site.membersOf(cluster).some(isAhead)
-    },
     ...OF_RUNS,
-    "its own host's unfinished step": ({ runs, due: { machines } }) =>
-      isOffOnPurpose(machines[0]) ||
-      runs.some((run) => isUnfinished(run) && hasUnansweredStep(run, machines[0])),
-    'the lack of a spare': ({ site, cluster, due }) =>
-      !site.siteOf(cluster).machines.some((one) => isSpareFor(site, due.machines[0], one)),
-    'a second unreachable server': ({ site, cluster }) => {
-      const { roles = {}, lost = {} } = site.state.clusters.get(cluster)?.resolved ?? {}
-      const servers = site
-        .siteOf(cluster)
-        .machines.filter(({ id }) => roles[id] === 'server' && !(id in lost))
-      return servers.filter((one) => !isConnected(one)).length > 1
+    'a restored database that lacks the dead server': {
+      applies: ({ site, cluster, due: { machines } }) =>
+        site.restore !== null &&
+        site.world.k3s[cluster].members.has(machines[0].name) &&
+        site.state.clusters.get(cluster)?.resolved.roles[machines[0].id] === undefined,
+      codes: ['finding.stray-member', 'finding.fewer-servers', 'finding.server-down'],
     },
-    "the spare's download": ({ site, cluster }) => site.world.k3s[cluster].obstacles.has('downloads'),
-    'a repair within the last day': ({ site, runs, since }) =>
-      countWithinDay(
-        runs.filter(({ startedAt }) => startedAt < since),
-        'repair',
-        site.now,
-      ) > 0,
+    "its own host's unanswered step, until that run ends": {
+      applies: ({ runs, due: { machines } }) =>
+        runs.find((run) => run.endedAt === null && hasUnansweredStep(run, machines[0])),
+    },
+    "its own host's poweroff, until that is turned on": {
+      applies: ({ due: { machines } }) =>
+        [...machines[0].running.values()].some(({ order }) => 'powerOff' in (order.params as object)),
+      codes: ['finding.server-down'],
+    },
+    'the lack of a spare': {
+      applies: ({ site, cluster, due }) =>
+        !site.siteOf(cluster).machines.some((one) => isSpareFor(site, due.machines[0], one)),
+      codes: ['finding.fewer-servers'],
+    },
+    'a second unreachable server': {
+      applies: ({ site, cluster }) => {
+        const { roles = {}, lost = {} } = site.state.clusters.get(cluster)?.resolved ?? {}
+        const servers = site
+          .siteOf(cluster)
+          .machines.filter(({ id }) => roles[id] === 'server' && !(id in lost))
+        return servers.filter((one) => !isConnected(one)).length > 1
+      },
+    },
+    'a repair within the last day': {
+      applies: ({ site, runs, since }) =>
+        countWithinDay(
+          runs.filter(({ startedAt }) => startedAt < since),
+          'repair',
+          site.now,
+        ) > 0,
+    },
   },
   renewal: {
-    "its own host's unfinished change": ({ due }) =>
-      due.machines.every(({ facts }) => facts.k3s?.current === false),
+    ...OF_RESTARTS,
+    "its own host's unfinished change": {
+      applies: ({ due }) => due.machines.every(({ facts }) => facts.k3s?.current === false),
+    },
   },
   'snapshot-backup': {},
   'claim-backup': {
-    "its own claim's move": ({ site, cluster, runs }) =>
-      site.world.k3s[cluster].volume.isStopped ||
-      runs.some(({ kind, endedAt }) => kind === 'restore-volumes' && endedAt === null),
+    "its own claim's move or restore, until that ends": {
+      applies: ({ runs }) => runs.find(({ kind, endedAt }) => kind === 'restore-volumes' && endedAt === null),
+    },
   },
-}
-
-/** The status must give these as the reason, unless a run has begun the upkeep and has stopped. */
-export const POLICY_LIMITS = [
-  'its own approved move, which a person has cancelled',
-  'three moves within a day',
-  'a restored database that lacks an upgrade',
-  'the lack of a spare',
-  'a second unreachable server',
-  'a repair within the last day',
-]
-
-/** Returns what holds some upkeep, or null. */
-export const findHold = async (one: Case): Promise<string | null> => {
-  const runs = await readRuns(one.site.coordinator.context.db, { cluster: one.cluster })
-  const holds = Object.entries({ ...OF_ALL, ...HOLDS[one.due.kind] })
-  return holds.find(([, isSo]) => isSo({ ...one, runs }))?.[0] ?? null
 }

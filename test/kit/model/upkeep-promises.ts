@@ -1,9 +1,12 @@
 // Whatever has stopped, upkeep happens within its usual time, or the status says what holds it.
-import { findPrintedCommands, splitAdvice } from '../printed-commands.ts'
+import { buildSummaries, utcTimeFormatter } from '@drover/protocol/summary'
+import { overviewFeedOf } from '../../../packages/coordinator/src/health/overview/feed.ts'
+import { harming } from './harm.ts'
+import { isApiUp } from './k3s-cluster.ts'
 import type { ModelSite } from './site.ts'
 import { type ClusterName, MINUTE } from './specs.ts'
 import { createDueFinders, type Due, type FindDue, URGENT_RENEWAL_MS } from './upkeep-due.ts'
-import { type Case, findHold, POLICY_LIMITS } from './upkeep-holds.ts'
+import { type Case, findHold, type Hold } from './upkeep-holds.ts'
 
 type Check = () => Promise<string | null>
 
@@ -20,25 +23,21 @@ const isDisturbed = (site: ModelSite, cluster: ClusterName): boolean =>
     .siteOf(cluster)
     .machines.some((one) => one.clockOffsetMs !== 0 || (one.power === 'on' && one.running.size > 0))
 
-const SUBJECTS: Readonly<Record<Due['kind'], RegExp>> = {
-  'address-move': /address|no longer has/,
-  repair: /replace|unreachable|down|off\b|etcd member of \S+ has been removed/,
-  renewal: /certificate/,
-  'snapshot-backup': /backup|backed up/,
-  'claim-backup': /backup|backed up/,
-}
-
-/** The status must name the upkeep, and have a command or the reason why Drover doesn't do it. */
-const isHoldShown = async ({ site, cluster, due }: Case, hold: string): Promise<boolean> => {
+const isHoldShown = async ({ site, cluster, due }: Case, { codes, run }: Hold): Promise<boolean> => {
   // Certificates that may still wait for another window need nobody.
   if (due.kind === 'renewal' && due.machines[0].certificatesEndAt - site.now > URGENT_RENEWAL_MS) return true
-  const status = `${await site.peek('status', cluster)}\n\n${await site.peek('status')}`
-  if (POLICY_LIMITS.includes(hold))
-    return /can't .* automatically|drover (?:retry|resume|cancel) /.test(status)
-  const hasRemedy =
-    splitAdvice(status).flatMap(findPrintedCommands).length > 0 ||
-    /can't .* automatically|[Tt]urn .* on\b/.test(status)
-  return hasRemedy && SUBJECTS[due.kind].test(status)
+  const overview = await overviewFeedOf(site.coordinator.context).current()
+  const own = overview.clusters.find(({ name }) => name === cluster)
+  const subjects = buildSummaries(overview, { clock: utcTimeFormatter(site.now) }, site.now)
+    .filter((summary) => (summary.cluster ?? cluster) === cluster)
+    .flatMap(({ about }) => about)
+  const findings = own?.findings ?? []
+  return (
+    (run !== undefined && subjects.includes(run)) ||
+    findings.some(
+      ({ said: { code, args } }) => codes.includes(code) || (run !== undefined && args['run'] === run),
+    )
+  )
 }
 
 /** The time in which the same upkeep has been due, with the same hold or none. */
@@ -59,12 +58,16 @@ const createCheck = (site: ModelSite, cluster: ClusterName, findDue: FindDue): C
     if (due === null || isDisturbed(site, cluster)) return (spell = null)
     const one = { site, cluster, due, since }
     const hold = await findHold(one)
-    const key = JSON.stringify([due.fault, hold, site.coordinator.context.startedAt])
+    const key = JSON.stringify([due.fault, hold?.name, site.coordinator.context.startedAt])
     if (spell?.key !== key) spell = { key, since: site.now, lateAt: Infinity, ticks: 0, isShown: false }
     if (spell.isShown || !isOverdue(spell, due)) return null
-    if (hold === null) return `${due.fault}, although nothing holds that`
+    if (hold === null)
+      return harming(
+        isApiUp(site.siteOf(cluster)) ? 'advice' : 'down',
+        `${due.fault}, although nothing holds that`,
+      )
     spell.isShown = await isHoldShown(one, hold)
-    return spell.isShown ? null : `${due.fault} because of ${hold}, and the status doesn't say so`
+    return spell.isShown ? null : `${due.fault} because of ${hold.name}, and the status doesn't say so`
   }
 }
 

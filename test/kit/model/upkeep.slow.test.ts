@@ -124,6 +124,25 @@ describe('upkeep beside an unfinished goal', () => {
     expect((await site.cli('doctor', 'home')).out).not.toContain('replaced or removed')
   })
 
+  it("an upgrade that takes a repair's place lets the successor join first", async () => {
+    machine('home-3').power = 'lost'
+    while (site.state.runs.get('home')?.origin !== 'repair') await site.tick(60_000)
+    site.world.k3s.home.obstacles.add('new-releases')
+    await approve('home', { version: NEXT_VERSION })
+    expect([isWorking('home-4'), machine('home-4').facts.k3s?.runs]).toEqual([true, FIRST_VERSION])
+  })
+
+  it("a person's move goes on by itself after a harmless step has failed", async () => {
+    const steps = watchSteps(/firewall\.members/)
+    move('home-2')
+    await site.tick()
+    const run = await approve('home', {})
+    expect(site.state.runs.get('home')).toMatchObject({ id: run, state: { kind: 'asking' } })
+    steps.failing = undefined
+    await site.pass(2 * HOUR)
+    expect(isWorking('home-2')).toBe(true)
+  })
+
   it('the only staying server rejoins while the others refuse their drain, and those stay', async () => {
     const steps = watchSteps(/node\.drain/)
     const run = await approve('home', { servers: 1 })

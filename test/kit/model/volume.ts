@@ -9,6 +9,8 @@ export type ModelVolume = {
   /** Each volume that a step has bound the claim to, oldest first. */
   readonly bindings: { readonly at: number; readonly name: string; readonly node: string }[]
   isStopped: boolean
+  /** A user has deleted its namespace. */
+  isDeleted: boolean
   /** The Nodes on which its pod doesn't fit, and those on which it doesn't become ready. */
   unfit?: readonly string[]
   failsOn?: readonly string[]
@@ -25,6 +27,7 @@ export const newVolume = (): ModelVolume => ({
   node: 'edge-2',
   bindings: [{ at: -Infinity, name: FIRST_NAME, node: 'edge-2' }],
   isStopped: false,
+  isDeleted: false,
   generation: 0,
   marks: {},
 })
@@ -60,11 +63,19 @@ export const inspectVolume = (volume: ModelVolume, { site }: Machine, params: Js
     return { groups: [{ claims: ['shop/data'], node, unready: isDown ? 'no pod' : null }] }
   }
   return {
-    claims: volume.node.startsWith(site) ? [claimOf(volume)] : [],
+    claims: volume.node.startsWith(site) && !volume.isDeleted ? [claimOf(volume)] : [],
     hasMore: false,
     hasStopped: volume.isStopped,
   }
 }
+
+/** What the namespace lacks, compared with any snapshot: a Secret, and perhaps the claim. */
+export const namespaceReportOf = ({ isDeleted }: ModelVolume): Json => ({
+  groups: [{ outcome: 'created', kind: 'Secret', count: 1, names: ['mail'] }],
+  claims: [
+    { name: 'data', live: isDeleted ? 'missing' : 'same', getsWorkload: isDeleted, retainedVolume: null },
+  ],
+})
 
 type Params = {
   readonly volume: string
@@ -100,7 +111,8 @@ const bind = (
   const isCurrent = (kind: string): boolean => volume.marks[`${kind} ${name}`] === volume.generation
   if (moves && !isCurrent('workload.stop'))
     return { code: 'volume.outdated', message: `run drover volume move edge shop/data --onto ${node}` }
-  if (!moves) losses.push('shop/data')
+  if (volume.isDeleted) volume.isDeleted = false
+  else if (!moves) losses.push('shop/data')
   else if (!isCurrent('volume.backup') || !isCurrent('volume.restore')) losses.push('writes in a move')
   Object.assign(volume, { name, node })
   volume.bindings.push({ at: now, name, node })

@@ -1,6 +1,7 @@
 // Judges a cluster by its machines, and not by what the coordinator says about them.
 import { desiredServerCount } from '@drover/protocol'
 import { readRuns } from '../../../packages/coordinator/src/store/runs.ts'
+import { harming } from './harm.ts'
 import { isApiUp, isServer, works } from './k3s-cluster.ts'
 import { isK3sUnitRunning } from './machine.ts'
 import { changeIn } from './promises.ts'
@@ -47,7 +48,8 @@ const findMachineFault = (site: ModelSite, cluster: ClusterName): string | undef
 const findVolumeFault = (site: ModelSite): string | undefined => {
   const world = site.siteOf('edge')
   const { volume } = world.k3s
-  if (hasOlderVolume(volume)) return 'its claim has an older volume than it had'
+  if (volume.isDeleted) return undefined
+  if (hasOlderVolume(volume)) return harming('data', 'its claim has an older volume than it had')
   if (volume.isStopped) return 'its workload is stopped'
   const isServed = world.machines.some((machine) => machine.name === volume.node && works(world, machine))
   return isServed ? undefined : `its volume is on ${volume.node}, which is down`
