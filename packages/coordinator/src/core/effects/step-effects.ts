@@ -81,7 +81,8 @@ const effectsOfStep = (action: Action, observed: Observed): readonly Effect[] =>
   if (kind === 'node.uncordon') return [{ kind: 'uncordon', host: params.member }]
   if (kind === 'node.label') return [{ kind: 'configure', host: params.member, name: 'labels and taints' }]
 
-  if (kind === 'firewall.stage') return effectsOfFirewall(action, observed)
+  if (kind === 'firewall.stage') return effectsOfFirewall(host, params.ruleset, observed)
+  if (kind === 'firewall.commit') return effectsOfTrial(host, observed)
   if (kind === 'firewall.remove') return [{ kind: 'firewall-off', host }]
   if (kind === 'manifests.set') return effectsOfManifests(action, input)
   if (kind === 'volume.rebind')
@@ -154,7 +155,8 @@ const departureOf = ({ resolved }: PlannerInput, host: HostId): Effect => {
  * none, every port counts as newly opened.
  */
 const effectsOfFirewall = (
-  { host, params: { ruleset } }: ActionOfKind<'firewall.stage'>,
+  host: HostId,
+  ruleset: FirewallRules,
   { input, earlier }: Observed,
 ): readonly Effect[] => {
   const active = input.view.hosts[host]?.own.firewall.active ?? null
@@ -173,6 +175,17 @@ const effectsOfFirewall = (
     ...before.filter(notIn(after)).map((opening): Effect => ({ kind: 'close-port', host, ...opening })),
   ]
   return ports.length > 0 ? ports : [{ kind: 'configure', host, name: 'firewall rules' }]
+}
+
+/** A plan may keep rules that a run before it has put on trial. */
+const effectsOfTrial = (host: HostId, observed: Observed): readonly Effect[] => {
+  const { input, earlier } = observed
+  const staged = input.view.hosts[host]?.own.firewall.staged?.rules
+  if (staged === undefined) return []
+  const found = [input, ...earlier]
+    .map((one) => desiredFirewall(one, host))
+    .find((one) => one?.rules === staged)
+  return found ? effectsOfFirewall(host, found.ruleset, observed) : []
 }
 
 type Opening = { readonly name: string; readonly to: string }
