@@ -7,7 +7,13 @@ import { buildPlan } from '../../core/reconciler/build-plan.ts'
 import { planBaseVersionOf } from '../../store/clusters.ts'
 import { readPlanMetadata } from '../../store/plan-notes.ts'
 import { type PlanRow, readRunIdOfPlan } from '../../store/plans.ts'
-import { clusterOfHost, openRequests, recentRunsOf } from '../../fleet/state/queries.ts'
+import {
+  clusterOfHost,
+  isHostOnline,
+  memberHostsOf,
+  openRequests,
+  recentRunsOf,
+} from '../../fleet/state/queries.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { assertSecretsStored } from './plan-secrets.ts'
 import { hostsInPlan } from './create-plan.ts'
@@ -101,6 +107,7 @@ export const assertStillValid = async (context: Deps, { id }: PlanRow, plan: Pla
   try {
     await assertSecretsStored(context, plan)
     assertHostsAvailable(context, plan)
+    assertNoMemberForgotten(context, plan)
     assertRestoreNotBegun(context, plan)
     await assertSameOutcome(context, plan)
   } catch (error) {
@@ -119,6 +126,19 @@ const assertRestoreNotBegun = ({ state }: Deps, { cluster, resolved }: Plan): vo
     openOrders(state, cluster).some(({ kind }) => kind === 'k3s.restore')
   )
     throw new DroverError('forecast.stale', `the restore of ${cluster} has begun since this plan was made`)
+}
+
+/** A plan simply leaves out a host that has yet to join. The run before it may have joined that host since. */
+const assertNoMemberForgotten = ({ state }: Deps, { cluster, resolved }: Plan): void => {
+  const joined = memberHostsOf(state, state.clusters.get(cluster)?.resolved.roles ?? {}).find(
+    (host) =>
+      resolved.roles[host.id] === undefined &&
+      resolved.lost?.[host.id] === undefined &&
+      isHostOnline(state, host) &&
+      reportedIncarnationOf(state, cluster, host.id) === resolved.incarnation,
+  )
+  if (joined !== undefined)
+    throw new DroverError('forecast.stale', `${joined.name} has joined ${cluster} since this plan was made`)
 }
 
 const assertHostsAvailable = (context: Deps, plan: Plan): void => {
