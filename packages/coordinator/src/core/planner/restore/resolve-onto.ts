@@ -81,16 +81,19 @@ const specOnto = (input: OntoInput, lost: readonly HostId[]): ClusterSpec => {
 }
 
 /**
- * If no member is left, and the new host is in another network, the site has moved. The spec's addresses then
- * change as if the first server had got that host's address.
+ * If the new host is in another network, and no member is left that has been elsewhere, the site has moved.
+ * The spec's addresses then change as if the first server had got that host's address.
  */
 const withSiteMoved = ({ view, resolved, onto }: OntoInput): View => {
   const { seed, node } = resolved
   const host = view.hosts[onto]
-  if (host === undefined || memberIdsOf(resolved).some((id) => view.hosts[id]?.online.value === true))
-    return view
+  if (host === undefined) return view
   const subnets = host.measured?.value.addresses.map(subnetOf) ?? []
-  return isInAny(subnets, node[seed]?.ip ?? '') ? view : { ...view, hosts: { [seed]: host } }
+  const isInNewNetwork = (id: HostId): boolean => isInAny(subnets, node[id]?.ip ?? '')
+  const isLeft = (id: HostId): boolean => view.hosts[id]?.online.value === true && !isInNewNetwork(id)
+  return isInNewNetwork(seed) || memberIdsOf(resolved).some(isLeft)
+    ? view
+    : { ...view, hosts: { [seed]: host } }
 }
 
 /**
