@@ -63,6 +63,7 @@ const ONLY_IN_FIX: Readonly<Record<string, string>> = {
   'finding.volumes-to-start-empty': 'names',
   'finding.replaced-host-runs': 'unit killall',
   'finding.replaced-host-stopped': 'role uninstall',
+  'finding.unrecorded-agent.labels': 'labels',
   'finding.certificates-end': 'cluster',
   'finding.downgrade': 'cluster',
   'finding.crds.deleted': 'crds',
@@ -91,6 +92,7 @@ const FOR_LATER = [
   'finding.no-way-back',
   'finding.restore-onto.away',
   'finding.stays-for-data',
+  'finding.unrecorded-agent.labels',
 ]
 /** Only the user can choose between its commands. */
 const WITH_CHOICE = 'finding.lost-named'

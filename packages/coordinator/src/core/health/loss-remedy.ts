@@ -1,7 +1,7 @@
 // Chooses the one command for a cluster whose unreachable hosts never return.
 import type { HostId, Role } from '@drover/protocol'
 import { createRemedy, type Remedy } from '@drover/protocol/health'
-import { canRegainQuorum, countVoters, hasVote, type Quorum } from '../quorum/judge-quorum.ts'
+import { canRegainQuorum, countVoters, deadStraysOf, hasVote, type Quorum } from '../quorum/judge-quorum.ts'
 
 export type Absence = {
   readonly cluster: string
@@ -41,8 +41,14 @@ const replace = (hosts: readonly string[], ...options: readonly string[]): LossR
 })
 
 /** A server's replacement needs the API, unless its plan also moves the others to their new addresses. */
-const canReplaceWithQuorum = ({ quorum }: Absence): boolean =>
-  quorum.state === 'held' || (canRegainQuorum(quorum) && countVoters(quorum, 'moved') > 0)
+const canReplaceWithQuorum = (absence: Absence): boolean => {
+  const { quorum } = absence
+  if (quorum.state === 'held') return findDeadStray(absence) === undefined
+  return canRegainQuorum(quorum) && countVoters(quorum, 'moved') > 0
+}
+
+export const findDeadStray = ({ quorum, members }: Absence): string | undefined =>
+  deadStraysOf(quorum).find((node) => members.every(({ name }) => name !== node))
 
 /** A restore in place needs a voter at its address. A server at a new one can only start as a new host would. */
 const restoreWithout = ({ cluster, members, quorum }: Absence, hosts: readonly string[]): LossRemedy => {

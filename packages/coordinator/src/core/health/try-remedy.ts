@@ -11,7 +11,7 @@ import { canRegainQuorum } from '../quorum/judge-quorum.ts'
 import { type Activity, isChangingHosts, isInMotion, isRunInProgress } from '../run/activity.ts'
 import { appliesSpec, goesBeforeRecovery, type RunKind } from '../run/purpose.ts'
 import { canRetryRun, hasRunStopped } from '../run/run.ts'
-import { type Absence, namesWhere, remedyForLoss, remedyWithoutQuorum } from './loss-remedy.ts'
+import { type Absence, findDeadStray, namesWhere, remedyForLoss, remedyWithoutQuorum } from './loss-remedy.ts'
 
 /** What decides whether a cluster accepts a command now. The costly parts are computed only when needed. */
 export type ClusterWork = Absence & {
@@ -93,6 +93,8 @@ const adaptReplacement = (remedy: Remedy, work: ClusterWork): Remedy | string =>
   const host = work.members.find((member) => member.name === name)
   if (host?.presence !== 'lost') return `wait until ${name} counts as lost`
   if (host.role === 'agent') return work.quorum.state === 'held' ? remedy : bringBackApi(work)
+  const stray = findDeadStray(work)
+  if (stray !== undefined) return `remove the dead etcd member with kubectl delete node ${stray}`
   const loss = remedyForLoss(work)
   if (loss === null) return bringBackApi(work)
   return rest.includes('--with') ? createRemedy('replace host', ...loss.hosts, ...rest) : loss.remedy

@@ -30,6 +30,8 @@ export type MemberList = {
   readonly members: readonly {
     /** Undefined if no host is known to have it. A restored database may lack the host's role. */
     readonly host: HostId | undefined
+    /** The name of its Node. */
+    readonly node?: string
     readonly isLearner: boolean
     /** A server that votes now has a connection to it. */
     readonly isReached: boolean
@@ -62,7 +64,12 @@ export const compareEvidence = (a: Provenance, b: Provenance): number =>
  */
 type Standing = 'voting' | 'waiting' | 'down' | 'silent' | 'moved' | 'joining' | 'unfit' | 'old-data'
 
-type Voter = { readonly host: HostId | undefined; readonly standing: Standing }
+type Voter = {
+  readonly host: HostId | undefined
+  readonly standing: Standing
+  /** The name of its Node, if it is none of the cluster's servers. */
+  readonly strayNode?: string
+}
 
 export type Quorum = {
   /** `unknown`: the silent voters could have a quorum among themselves, and no other server could tell. */
@@ -123,6 +130,10 @@ export const countVoters = ({ voters }: Pick<Quorum, 'voters'>, ...standings: re
 export const hasVote = ({ voters }: Pick<Quorum, 'voters'>, id: HostId): boolean =>
   voters.some(({ host }) => host === id)
 
+/** Returns the Nodes of the dead voters that are none of the servers. etcd takes no new member beside them. */
+export const deadStraysOf = ({ state, voters }: Quorum): readonly string[] =>
+  voters.flatMap(({ strayNode, standing }) => (state === 'held' && standing === 'silent' && strayNode) || [])
+
 const stateOf = (voters: readonly Voter[], needed: number, areVotersKnown: boolean): Quorum['state'] => {
   const count = (...standings: readonly Standing[]): number => countVoters({ voters }, ...standings)
   // A voter's report may be a few seconds older than another server's news that it is down.
@@ -151,6 +162,7 @@ export const judgeQuorum = (servers: readonly ServerReport[], known: MemberList 
   const voters = members.map(({ host, ...listed }): Voter => ({
     host,
     standing: (host && standings.get(host)) ?? standingOfAbsent(listed),
+    ...('node' in listed && !(host && standings.has(host)) && { strayNode: listed.node }),
   }))
   const needed = quorumOf(voters.length)
   const state = stateOf(voters, needed, areVotersKnown)

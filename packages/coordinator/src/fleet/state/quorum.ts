@@ -21,7 +21,7 @@ import { LOST_DATA, SYMPTOMS_OF_LOST_QUORUM } from '../../core/health/quorum.ts'
 import { hasFreshReport } from '../../core/planner/cluster-state/freshness.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { isPeerAt, serverNamedLike } from './etcd-member-list.ts'
+import { isPeerAt, nodeNameOfMember, serverNamedLike } from './etcd-member-list.ts'
 import { type EtcdReport, etcdReportsOf, isCurrentVoter, isReachableByEtcdPeers } from './etcd-reports.ts'
 import { defineFeatureState, deleteKey } from './feature-state.ts'
 import { isDataInEtcd } from '../../core/planner/cluster-state/datastore.ts'
@@ -107,6 +107,7 @@ export const knownMemberListsOf = (
       members: members.map((member) => ({
         ...member,
         host: hostOf(member),
+        node: nodeNameOfMember(member.name),
         isLearner: member.learner,
         isReached: isReachableByEtcdPeers(reports, member.id) === true,
       })),

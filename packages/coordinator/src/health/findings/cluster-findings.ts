@@ -44,7 +44,12 @@ import { mayGoAhead } from '../../fleet/state/activity.ts'
 import { findUnknownRevision } from './unknown-revision.ts'
 import { findReplacedHosts } from './replaced-hosts.ts'
 import { findHostsLeftOn, findLonghornShutdownOrder } from './shutdown.ts'
-import { findCancelledRestore, findRunsBeneath, findUnfinishedUpkeep } from './unfinished-runs.ts'
+import {
+  findCancelledRepair,
+  findCancelledRestore,
+  findRunsBeneath,
+  findUnfinishedUpkeep,
+} from './unfinished-runs.ts'
 import { findOldAgents } from '../../core/planner/agent-support.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
 import { applicationFindingsOf } from '../../core/health/application-problems.ts'
@@ -98,7 +103,7 @@ export const findClusterProblems = (
     ...findSkippedHosts(state, cluster),
     ...findRunsBeneath(state, cluster),
     ...findUnfinishedUpkeep(state, cluster),
-    ...(isDown ? [] : findCancelledRestore(state, cluster)),
+    ...(isDown ? [] : [...findCancelledRepair(state, cluster), ...findCancelledRestore(state, cluster)]),
     ...findUnscheduledUpgrade(state, cluster),
     ...findRepeatedErrors(state, cluster),
     ...(moved.length > 0 ? [] : lost),

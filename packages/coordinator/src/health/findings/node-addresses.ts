@@ -1,11 +1,9 @@
 import {
   createMessage,
-  FALLBACK_ROUTE,
   type Finding,
   formatMessage,
   type HostId,
   type Message,
-  nodeIpFromConfig,
   remedyFor,
   type Time,
 } from '@drover/protocol'
@@ -24,25 +22,26 @@ import type { HostRow } from '../../store/hosts.ts'
 import { createAdviser } from '../advice.ts'
 import { tryApply } from '../try-apply.ts'
 import { policyHold } from '../../fleet/state/holds.ts'
+import { oldAddressesOf } from '../../fleet/state/new-addresses.ts'
 
 type LostAddress = { readonly row: HostRow; readonly args: Message['args']; readonly why?: string }
 
 /** An approval stores the new address, so no policy moves the host once a person has cancelled that run. */
-const cancelledMoveOf = (state: FleetState, { facts }: HostRow, cluster: string) => {
-  const run = [state.runs.get(cluster), state.specRuns.get(cluster)].find(
+const cancelledMovesOf = (state: FleetState, cluster: ClusterRow) => {
+  const run = [state.runs.get(cluster.name), state.specRuns.get(cluster.name)].find(
     (one) => one?.state.kind === 'cancelled',
   )
-  const ip = run && nodeIpFromConfig(facts?.value.facts.config?.text ?? '')
-  return run && ip && ip !== FALLBACK_ROUTE.ip
-    ? { ip, why: `run ${run.id} was cancelled before it had moved the host` }
-    : undefined
+  const addresses = run && oldAddressesOf(state, cluster)
+  return ({ id }: HostRow) => {
+    const ip = addresses?.get(id)
+    return run && ip ? { ip, why: `run ${run.id} was cancelled before it had moved the host` } : undefined
+  }
 }
 
-const lostAddressesOf = (
-  state: FleetState,
-  { name: cluster, resolved }: ClusterRow,
-): readonly LostAddress[] =>
-  memberHostsOf(state, resolved.roles).flatMap((row) => {
+const lostAddressesOf = (state: FleetState, stored: ClusterRow): readonly LostAddress[] => {
+  const { name: cluster, resolved } = stored
+  const cancelledMoveOf = cancelledMovesOf(state, stored)
+  return memberHostsOf(state, resolved.roles).flatMap((row) => {
     const expected = resolved.node[row.id]
     const nics = row.inventory.sections.network?.nics
     if (expected === undefined || nics === undefined) return []
@@ -55,9 +54,10 @@ const lostAddressesOf = (
     const lacks = (ip: string): boolean => addresses.every((one) => one.ip !== ip)
     if (!addresses.some((one) => one.ip === expected.ip && one.iface === iface)) return lost(expected.ip)
     if (secondIp !== undefined && lacks(secondIp)) return lost(secondIp)
-    const move = cancelledMoveOf(state, row, cluster)
+    const move = cancelledMoveOf(row)
     return move !== undefined && lacks(move.ip) ? { ...lost(move.ip), why: move.why } : []
   })
+}
 
 /** Returns for each host why `drover apply` wouldn't move it. */
 const findObstacles = (state: FleetState, cluster: ClusterRow, now: Time) => {

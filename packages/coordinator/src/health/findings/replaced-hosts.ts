@@ -1,10 +1,12 @@
 import { type Finding, isK3sRunning, K3S_LAYOUT, k3sUnitOf, uninstallScriptOf } from '@drover/protocol'
+import { formatLabels } from '@drover/protocol/summary'
 import { notice, warning } from './levels.ts'
 import { hasSupersededK3s } from '../../core/planner/restore/replaced-hosts.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { ownFactsIn } from '../../fleet/state/own-facts.ts'
-import { isHostOnline } from '../../fleet/state/queries.ts'
-import { formerMembersOf, scriptOn } from '../../fleet/state/replaced-hosts.ts'
+import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
+import { hasJoinedAs } from '../../fleet/state/reinstalled-hosts.ts'
+import { formerMembersOf, replacedInOf, scriptOn } from '../../fleet/state/replaced-hosts.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 
@@ -29,8 +31,21 @@ const checkHost = (state: FleetState, cluster: ClusterRow, host: HostRow): reado
     : []
 }
 
+/** A restored database accepts an agent only if its Node matches. The next plan would shut any other out. */
+const checkUnrecordedAgent = (state: FleetState, cluster: ClusterRow, host: HostRow): readonly Finding[] => {
+  const { name, spec, resolved } = cluster
+  const k3s = ownFactsIn(state)(host.id)?.k3s
+  if (k3s?.role !== 'agent' || !isK3sRunning(k3s) || replacedInOf(state, host) !== undefined) return []
+  if (memberHostsOf(state, resolved.roles).some((member) => hasJoinedAs(state, host, member))) return []
+  const labels = formatLabels(spec.agents?.select ?? {}).replaceAll(',', ' ')
+  const args = { host: host.name, cluster: name, labels }
+  return [
+    warning(labels === '' ? 'finding.unrecorded-agent' : 'finding.unrecorded-agent.labels', args, [host.id]),
+  ]
+}
+
 /** Reports the hosts outside a cluster that have its k3s, such as those that a restore has replaced. */
 export const findReplacedHosts = (state: FleetState, cluster: ClusterRow): readonly Finding[] =>
   formerMembersOf(state, cluster)
     .filter((host) => isHostOnline(state, host))
-    .flatMap((host) => checkHost(state, cluster, host))
+    .flatMap((host) => [...checkHost(state, cluster, host), ...checkUnrecordedAgent(state, cluster, host)])

@@ -14,7 +14,7 @@ import { runsOnEtcd } from '../../fleet/state/quorum.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { hostByName, isHostOnline, serverHostsOf } from '../../fleet/state/queries.ts'
 import { policyFailure } from '../../fleet/state/tasks.ts'
-import { isQuorumMoving, type Quorum } from '../../core/quorum/judge-quorum.ts'
+import { deadStraysOf, isQuorumMoving, type Quorum } from '../../core/quorum/judge-quorum.ts'
 import { nodeNameOfMember } from '../../fleet/state/etcd-member-list.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { newNodeAddressesOf } from '../../fleet/state/new-addresses.ts'
@@ -71,20 +71,23 @@ export const findMissingServers = (
 }
 
 /**
- * Reports the voters that are none of the cluster's servers, while all of those vote. Until then, a plan may
- * give one a server's place. A working server that a user has joined by hand is left alone.
+ * Reports the voters that are none of the cluster's servers. A working one is reported only while all servers
+ * vote, because it may yet get a server's place. A working server that a user has joined by hand is left
+ * alone.
  */
 export const findStrayMembers = (
   state: FleetState,
   { name: cluster }: ClusterRow,
   { quorum, etcd }: Voting,
 ): readonly Finding[] => {
-  if (etcd === null || [...quorum.standings.values()].some((standing) => standing !== 'voting')) return []
+  if (etcd === null) return []
+  const areAllVoting = [...quorum.standings.values()].every((standing) => standing === 'voting')
   return etcd.members
     .filter(
       ({ host, member }) => host === null && member === 'voter' && mayGoAhead(state, cluster, 'needs-rest'),
     )
     .map(({ name, healthy }) => ({ node: nodeNameOfMember(name), healthy }))
+    .filter(({ node }) => areAllVoting || deadStraysOf(quorum).includes(node))
     .filter(({ node, healthy }) => healthy !== true || hostByName(state, node) !== null)
     .map(({ node }) => warning('finding.stray-member', { cluster, node }))
 }

@@ -71,6 +71,10 @@ export const RECOVERY_MESSAGES = {
     text: 'the replacement of a dead server is unfinished: run {run} continues by itself once it can',
     fix: NO_ACTION,
   },
+  'finding.repair-cancelled': {
+    text: "the replacement of {host} is unfinished: run {run} was cancelled, and Drover doesn't start it again",
+    ...fix`to finish it, run ${REPLACE_HOST}`,
+  },
   'finding.address-move-unfinished': {
     text: 'the move to a new address is unfinished: run {run} continues by itself once it can',
     fix: NO_ACTION,

@@ -49,6 +49,14 @@ export const RESTORE_MESSAGES = {
     text: '{host} was replaced in a restore. Its k3s is stopped, and it still has its old data',
     fix: 'to use it again as a k3s {role}, name it in the spec and apply that. To delete all its data, and free it for any use, run this on {host}: sudo {uninstall}',
   },
+  'finding.unrecorded-agent': {
+    text: "{host} runs as an agent of {cluster}, but the coordinator's database doesn't list it there",
+    fix: 'if it joined after the backup that the coordinator was restored from, apply the spec that has it',
+  },
+  'finding.unrecorded-agent.labels': {
+    text: "{host} runs as an agent of {cluster}, but the coordinator's database doesn't list it there",
+    fix: 'if it joined after the backup that the coordinator was restored from, run drover label host {host} {labels} && drover apply {cluster}',
+  },
   'finding.restore-k3s': {
     text: 'all hosts and the spec of the cluster are rolled back from k3s {have} to {want}',
     fix: 'set k3s.version to {want} in your own spec file too',

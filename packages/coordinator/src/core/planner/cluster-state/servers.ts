@@ -88,8 +88,7 @@ export const remainingServersOf = (
       !leaving.includes(id) &&
       previous?.roles[id] === 'server' &&
       view.hosts[id]?.own.k3s?.wasActive !== false &&
-      // An offline server's last report may predate its removal.
-      !(isUnlisted(input, id) && (view.hosts[id]?.online.value !== true || view.hosts[id].own.k3s === null)),
+      !isUnlisted(input, id),
   )
   const observation = previous === null ? null : { ...input, resolved: previous }
   return {

@@ -14,6 +14,7 @@ import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 import { checkAnnouncedAddresses, checkVipUsable } from '../vip/check-vip.ts'
 import { checkCniChange } from '../cni/other-cni.ts'
 import { withTargetRoles } from '../cluster-state/role-changes.ts'
+import { checkStrayMembers } from '../membership/check-stray-members.ts'
 
 /** Checks the resolved config against what the cluster runs now. */
 export const checkAgainstCluster = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => [
@@ -31,6 +32,7 @@ export const checkAgainstCluster = (input: ResolveInput, resolved: ResolvedConfi
   ...checkAdminsInHostNetwork(input, resolved),
   ...checkCniChange(input),
   ...checkLeavingHosts(input, resolved),
+  ...checkStrayMembers(input, resolved),
   ...checkRemovedAddons(input),
   ...checkChartChanges(input),
 ]
