@@ -102,7 +102,9 @@ const checkRole = (machine: Machine, plan: Plan | undefined, all: readonly Plan[
     return effectsOn(machine, plan, 'join').some(({ to }) => to === role) ? null : `becomes a k3s ${role}`
   // A host that was given up is cleaned whenever it comes back.
   const isGivenUp = all.some(({ resolved }) => resolved.lost?.[machine.id] !== undefined)
-  return isGivenUp || effectsOn(machine, plan, 'leave', 'wipe').length > 0 ? null : 'loses its k3s'
+  return isGivenUp || machine.isWipedByHand || effectsOn(machine, plan, 'leave', 'wipe').length > 0
+    ? null
+    : 'loses its k3s'
 }
 
 const checkPorts = (machine: Machine, before: State, plan: Plan | undefined): string | null => {

@@ -140,11 +140,13 @@ export const FLEET_EVENTS = {
   'good-revision': all((turn) => changeTemplate(turn, 'good'), someTicks),
   'bad-revision': all((turn) => changeTemplate(turn, 'bad'), someTicks),
   'late-revision': all((turn) => changeTemplate(turn, 'late'), someTicks),
-  'break-workload': all(
-    async ({ site, cluster }) =>
-      Object.assign(site.siteOf(cluster).machines[0] ?? {}, { hasBrokenWorkload: true }),
-    someTicks,
-  ),
+  'break-workload': all(async ({ site, cluster }) => {
+    for (const machine of site.siteOf(cluster).machines.filter((one) => !one.hasBrokenWorkload))
+      Object.assign(machine, {
+        hasBrokenWorkload: true,
+        brokeAfterChange: machine.startedChange !== FIRST_CHANGE,
+      })
+  }, someTicks),
   'reboot-open': all(rebootOpen, ({ site }) => site.pass(20 * MINUTE)),
   'hand-over': all((turn) => changeTemplate(turn, 'hand-over'), someTicks),
   'same-revision': all(applyAgain, someTicks),

@@ -25,8 +25,15 @@ const hasBrokenWorkloads = ({ world }: ModelSite): boolean =>
 /** k3s deletes the objects of a manifest that is emptied. */
 const EMPTIED = textDigest(EMPTY_MANIFEST)
 
+/** How many orders of each machine's ledger are checked. */
+const checkedOrders = new WeakMap<Machine, number>()
+
 const findDeletedAddon = ({ world }: ModelSite): string | null => {
-  const found = world.machines.find(({ ledger }) => JSON.stringify(ledger.splice(0)).includes(EMPTIED))
+  const found = world.machines.find((machine) => {
+    const unchecked = machine.ledger.slice(checkedOrders.get(machine))
+    checkedOrders.set(machine, machine.ledger.length)
+    return JSON.stringify(unchecked).includes(EMPTIED)
+  })
   return found === undefined ? null : `${found.name} deleted the objects of an add-on that was handed over`
 }
 
@@ -152,6 +159,8 @@ export const recoverFleet = async (scope: Scope): Promise<string | null> => {
   if (last === undefined || (isStanding(last) && !hasBrokenWorkloads(site))) return findBoxOffRevision(scope)
   const neglected = await findNeglectedBox(scope)
   if (neglected !== null) return neglected
+  // Such a workload holds the change until its owner has mended it. Any other must hold nothing.
+  for (const machine of site.world.machines) machine.hasBrokenWorkload &&= machine.brokeAfterChange !== true
   await changeTemplate(scope, 'good')
   await site.pass(3 * HOUR)
   return memory.fleetChanges.at(-1) === last ? 'a good revision was refused' : findBoxOffRevision(scope)

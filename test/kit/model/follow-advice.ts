@@ -131,7 +131,7 @@ const recordApproval = ({ site, decisions, memory }: Advised, line: string): voi
 export const removeByHand = ({ site, cluster }: Advised, node: string): void => {
   const { k3s, machines } = site.siteOf(cluster)
   for (const machine of machines.filter(({ name }) => name === node))
-    machine.facts = { ...machine.facts, k3s: null, etcd: 'none' }
+    Object.assign(machine, { facts: { ...machine.facts, k3s: null, etcd: 'none' }, isWipedByHand: true })
   Reflect.deleteProperty(k3s.nodes, node)
   k3s.members.delete(node)
 }
@@ -156,6 +156,8 @@ export const typeLine = async (advised: Advised, line: string) => {
   for (const command of line.split(' && ')) {
     const { code, shown } = await runOnTerminal(advised, command, { agrees: true })
     all += shown
+    // The person runs what it prints on a new machine.
+    if (code === 0 && command.startsWith('drover join-command')) await addMachine(site, cluster, 'server')
     if (code !== 0) break
   }
   for (const [data, warning] of Object.entries(WARNINGS)) if (warning.test(all)) site.namedLosses.add(data)

@@ -56,6 +56,10 @@ type MachineState = {
   changedInBoot: number
   /** A workload on it is down for a reason of its own. */
   hasBrokenWorkload: boolean
+  /** That began after a change, so Drover can't tell that the change is innocent. */
+  brokeAfterChange?: boolean
+  /** A person has uninstalled its k3s, as the status has advised. */
+  isWipedByHand?: boolean
   /** Its k3s has worked since it was last started. */
   hasComeUp: boolean
   /** The last of its cluster's writes that its datastore has. */

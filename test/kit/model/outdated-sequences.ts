@@ -2,6 +2,21 @@ import type { Step } from './draw.ts'
 
 /** Short sequences that once broke a promise, because the coordinator's knowledge of its hosts was outdated. */
 export const OUTDATED_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
+  'a dead member that the database lacks is removed before a server joins': [
+    'backup home',
+    'off home 0',
+    'hour home',
+    'hour home',
+    'lose-host home',
+    'restore home',
+  ],
+  'the status names an agent that has joined and moved since the backup': [
+    'backup edge',
+    'grow edge 3',
+    'partition edge 2',
+    'early-move edge 3',
+    'restore edge',
+  ],
   'the only server is lost after a shrinking that the database has missed': [
     'backup home',
     'shrink home 5',

@@ -9,6 +9,26 @@ const duringRepair = (ticks: number): readonly Step[] => [
 
 /** Short sequences that once broke a promise. */
 export const RARE_SEQUENCES: Readonly<Record<string, readonly Step[]>> = {
+  'a restore admits the admins of a new network in which only a reinstalled agent is left': [
+    'power-cut edge',
+    'router edge',
+    'lose edge 0',
+    'power-on edge',
+    'reinstall edge 0',
+    'hour edge',
+  ],
+  'a plan names the firewall rules that an earlier run has put on trial': [
+    'grow edge 1',
+    'apply edge',
+    'wait edge',
+  ],
+  'the status says that a cancelled repair is unfinished': [
+    'lose-host home',
+    'hour home',
+    'cancel home',
+    'hour home',
+    'hour home',
+  ],
   'an agent that moves with a downloaded upgrade gets a later one afterwards': [
     'upgrade edge',
     'upgrade edge',

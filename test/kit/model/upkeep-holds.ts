@@ -34,16 +34,15 @@ type Excuse = {
   readonly codes?: readonly string[]
 }
 
-/** Returns what holds some upkeep, or null. */
-export const findHold = async (one: Case): Promise<Hold | null> => {
+/** Returns all that holds some upkeep. */
+export const findHolds = async (one: Case): Promise<readonly Hold[]> => {
   const runs = await readRuns(one.site.coordinator.context.db, { cluster: one.cluster })
   const evidence = { ...one, runs, own: await findOwnRun(one, runs) }
-  for (const [name, { applies, codes = [] }] of Object.entries(EXCUSES[one.due.kind])) {
+  return Object.entries(EXCUSES[one.due.kind]).flatMap(([name, { applies, codes = [] }]) => {
     const found = applies(evidence) ?? false
-    if (found === false) continue
+    if (found === false) return []
     return { name, codes: [...BLOCKED[one.due.kind], ...codes], ...(found !== true && { run: found.id }) }
-  }
-  return null
+  })
 }
 
 /** The findings that say why some upkeep doesn't happen. */
@@ -166,6 +165,12 @@ const EXCUSES: Readonly<Record<Due['kind'], Readonly<Record<string, Excuse>>>> =
     },
   },
   repair: {
+    // Only the successor is left for the status to name.
+    'its own run, which a person has cancelled after the dead server had left': {
+      applies: ({ site, cluster, due, own }) =>
+        own?.state.kind === 'cancelled' && !site.world.k3s[cluster].members.has(due.machines[0].name),
+      codes: ['finding.server-down', 'finding.server-stopped'],
+    },
     ...OF_RUNS,
     'a restored database that lacks the dead server': {
       applies: ({ site, cluster, due: { machines } }) =>
@@ -195,6 +200,19 @@ const EXCUSES: Readonly<Record<Due['kind'], Readonly<Record<string, Excuse>>>> =
           .siteOf(cluster)
           .machines.filter(({ id }) => roles[id] === 'server' && !(id in lost))
         return servers.filter((one) => !isConnected(one)).length > 1
+      },
+    },
+    "the loss of its own run's new server, until that run is a day old": {
+      applies: ({ site, cluster, own }) => {
+        const { roles = {}, lost = {} } = site.state.clusters.get(cluster)?.resolved ?? {}
+        const isGone = (one: Machine): boolean =>
+          roles[one.id] === 'server' && !(one.id in lost) && !isConnected(one)
+        return (
+          own !== undefined &&
+          site.now - own.startedAt < DAY &&
+          site.siteOf(cluster).machines.some(isGone) &&
+          own
+        )
       },
     },
     'a repair within the last day': {

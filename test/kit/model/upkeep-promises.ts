@@ -6,7 +6,7 @@ import { isApiUp } from './k3s-cluster.ts'
 import type { ModelSite } from './site.ts'
 import { type ClusterName, MINUTE } from './specs.ts'
 import { createDueFinders, type Due, type FindDue, URGENT_RENEWAL_MS } from './upkeep-due.ts'
-import { type Case, findHold, type Hold } from './upkeep-holds.ts'
+import { type Case, findHolds, type Hold } from './upkeep-holds.ts'
 
 type Check = () => Promise<string | null>
 
@@ -23,7 +23,7 @@ const isDisturbed = (site: ModelSite, cluster: ClusterName): boolean =>
     .siteOf(cluster)
     .machines.some((one) => one.clockOffsetMs !== 0 || (one.power === 'on' && one.running.size > 0))
 
-const isHoldShown = async ({ site, cluster, due }: Case, { codes, run }: Hold): Promise<boolean> => {
+const isAnyShown = async ({ site, cluster, due }: Case, holds: readonly Hold[]): Promise<boolean> => {
   // Certificates that may still wait for another window need nobody.
   if (due.kind === 'renewal' && due.machines[0].certificatesEndAt - site.now > URGENT_RENEWAL_MS) return true
   const overview = await overviewFeedOf(site.coordinator.context).current()
@@ -32,11 +32,12 @@ const isHoldShown = async ({ site, cluster, due }: Case, { codes, run }: Hold): 
     .filter((summary) => (summary.cluster ?? cluster) === cluster)
     .flatMap(({ about }) => about)
   const findings = own?.findings ?? []
-  return (
-    (run !== undefined && subjects.includes(run)) ||
-    findings.some(
-      ({ said: { code, args } }) => codes.includes(code) || (run !== undefined && args['run'] === run),
-    )
+  return holds.some(
+    ({ codes, run }) =>
+      (run !== undefined && subjects.includes(run)) ||
+      findings.some(
+        ({ said: { code, args } }) => codes.includes(code) || (run !== undefined && args['run'] === run),
+      ),
   )
 }
 
@@ -57,17 +58,18 @@ const createCheck = (site: ModelSite, cluster: ClusterName, findDue: FindDue): C
     since = due === null ? Infinity : Math.min(since, site.now)
     if (due === null || isDisturbed(site, cluster)) return (spell = null)
     const one = { site, cluster, due, since }
-    const hold = await findHold(one)
-    const key = JSON.stringify([due.fault, hold?.name, site.coordinator.context.startedAt])
+    const holds = await findHolds(one)
+    const names = holds.map(({ name }) => name).join(' and ')
+    const key = JSON.stringify([due.fault, names, site.coordinator.context.startedAt])
     if (spell?.key !== key) spell = { key, since: site.now, lateAt: Infinity, ticks: 0, isShown: false }
     if (spell.isShown || !isOverdue(spell, due)) return null
-    if (hold === null)
+    if (holds.length === 0)
       return harming(
         isApiUp(site.siteOf(cluster)) ? 'advice' : 'down',
         `${due.fault}, although nothing holds that`,
       )
-    spell.isShown = await isHoldShown(one, hold)
-    return spell.isShown ? null : `${due.fault} because of ${hold.name}, and the status doesn't say so`
+    spell.isShown = await isAnyShown(one, holds)
+    return spell.isShown ? null : `${due.fault} because of ${names}, and the status doesn't say so`
   }
 }
 

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { works } from './k3s-cluster.ts'
 import type { Machine } from './machine.ts'
+import { addMachine } from './recovery-events.ts'
 import { ModelSite } from './site.ts'
 import { type ClusterName, DAY, FIRST_CHANGE, FIRST_VERSION, HOUR, nextPatchOf } from './specs.ts'
 import { planAndApprove } from './turn.ts'
@@ -137,10 +138,22 @@ describe('upkeep beside an unfinished goal', () => {
     move('home-2')
     await site.tick()
     const run = await approve('home', {})
-    expect(site.state.runs.get('home')).toMatchObject({ id: run, state: { kind: 'asking' } })
+    expect([site.state.runs.get('home')?.id, isWorking('home-2')]).toEqual([run, false])
     steps.failing = undefined
     await site.pass(2 * HOUR)
     expect(isWorking('home-2')).toBe(true)
+  })
+
+  it("a plan that leaves a host out can't be approved once that host has joined", async () => {
+    site.world.k3s.edge.obstacles.add('downloads')
+    const agent = await addMachine(site, 'edge', 'agent')
+    const run = await approve('edge', {})
+    const spec = site.specOf('edge', { change: 222 }).replace(/^agents:.*/m, 'agents: { names: [edge-2] }')
+    const { id, hash } = (await site.api('POST /api/v1/clusters/edge/forecast', { spec })).json
+    site.world.k3s.edge.obstacles.clear()
+    await site.must('retry', run, '--wait')
+    const { text } = await site.api(`POST /api/v1/forecasts/${String(id)}/approve`, { hash })
+    expect(text).toContain(`${agent.name} has joined edge since this plan was made`)
   })
 
   it('the only staying server rejoins while the others refuse their drain, and those stay', async () => {
