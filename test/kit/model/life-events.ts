@@ -33,6 +33,10 @@ const obstruct =
   async ({ site, cluster }) =>
     site.world.k3s[cluster].obstacles.add(obstacle)
 
+/** A machine on which k3s hasn't run has none. */
+const expireCertificatesIn = (ms: number): Action =>
+  onAllMachines((machine, { site }) => machine.starts > 0 && (machine.certificatesEndAt = site.now + ms))
+
 const replaceRouter: Action = async ({ site, memory, cluster }) => {
   const lan = `192.168.${String((memory.counter += 1))}`
   site.lans[cluster] = lan
@@ -152,12 +156,8 @@ export const LIFE_EVENTS = {
   'volume-move': (turn) => startVolumeRun(turn, 'move', { claims: ['shop/data'] }),
   'restore-lost': (turn) => startVolumeRun(turn, 'restore', { lost: true }),
   'scale-up': async ({ site }) => scale(site.world.k3s.edge.volume, false),
-  'certificates-expire': onAllMachines(
-    (machine, { site }) => (machine.certificatesEndAt = site.now + 60 * DAY),
-  ),
-  'certificates-expire-soon': onAllMachines(
-    (machine, { site }) => (machine.certificatesEndAt = site.now + 21 * DAY),
-  ),
+  'certificates-expire': expireCertificatesIn(60 * DAY),
+  'certificates-expire-soon': expireCertificatesIn(21 * DAY),
   'clock-ahead': onMachine((machine) => (machine.clockOffsetMs = 2 * DAY)),
   'clock-behind': onMachine((machine) => (machine.clockOffsetMs = -2 * DAY)),
   'coordinator-clock-jumps': async ({ site, member }) =>

@@ -8,6 +8,7 @@ import {
   formatNameList,
   type HostId,
   type LostHost,
+  type ResolvedConfig,
   toleratedFailures,
 } from '@drover/protocol'
 import { moveHostSettings, replaceHostInSpec, withoutServer } from '@drover/protocol/spec'
@@ -93,7 +94,28 @@ export const prepareReplacements = async (
     measureRoundTrips(context, spec, options.among),
     waitForLeftoverOrders(context, cluster.name),
   ])
-  return options.unasked === true ? {} : moveOptionsOf(context, { ...cluster, spec }, options)
+  if (options.unasked === true) return {}
+  const resolved = withLost(context, cluster.resolved, replacements)
+  return moveOptionsOf(context, { ...cluster, spec, resolved }, options)
+}
+
+const withLost = (
+  { now }: OperationDeps,
+  resolved: ResolvedConfig,
+  replacements: readonly Replacement[],
+  unasked?: true,
+): ResolvedConfig => {
+  const lost = replacements.map(({ host: { id } }): [HostId, LostHost] => [
+    id,
+    {
+      role: resolved.roles[id] ?? 'agent',
+      at: now(),
+      ...(unasked === undefined ? { keepsVolumes: true } : { unasked }),
+    },
+  ])
+  return lost.length === 0
+    ? resolved
+    : { ...resolved, lost: { ...resolved.lost, ...Object.fromEntries(lost) } }
 }
 
 /**
@@ -112,14 +134,6 @@ export const planReplacements = (
   const { resolved } = cluster
   const { unasked } = options
   const { spec, notes } = specWithout(cluster, replacements, shrinks)
-  const lost = replacements.map(({ host: { id } }): [HostId, LostHost] => [
-    id,
-    {
-      role: resolved.roles[id] ?? 'agent',
-      at: context.now(),
-      ...(unasked === undefined ? { keepsVolumes: true } : { unasked }),
-    },
-  ])
   return createPlan(
     context,
     {
@@ -132,7 +146,7 @@ export const planReplacements = (
       ...(unasked === undefined && { protect: (target) => keepNodeLabels(context, target, 'asks') }),
       versionWord: resolved.versionWord,
     },
-    lost.length === 0 ? resolved : { ...resolved, lost: { ...resolved.lost, ...Object.fromEntries(lost) } },
+    withLost(context, resolved, replacements, unasked),
   )
 }
 
@@ -170,7 +184,7 @@ const moveOptionsOf = async (
 ): Promise<Pick<PlanRequest, 'followsAddresses' | 'etcdLogs'>> => {
   if (!hasMovedServer(context.state, resolved)) return {}
   const renumbered = withNewAddresses(context, { ...options, spec, followsAddresses: true })
-  return { followsAddresses: true, etcdLogs: await readEtcdLogs(context, renumbered.spec) }
+  return { followsAddresses: true, etcdLogs: await readEtcdLogs(context, renumbered.spec, resolved) }
 }
 
 /**

@@ -1,4 +1,4 @@
-import type { ClusterSpec, HostId, RaftPosition } from '@drover/protocol'
+import type { ClusterSpec, HostId, RaftPosition, ResolvedConfig } from '@drover/protocol'
 import { mustClusterMove } from '../../core/planner/membership/must-cluster-move.ts'
 import { withConfirmedServers } from '../../core/planner/cluster-state/confirmed-servers.ts'
 import { resolveConfig } from '../../core/planner/resolve/resolve-config.ts'
@@ -13,17 +13,24 @@ const readLog = async (context: OperationDeps, server: HostRow): Promise<RaftPos
   return report ?? error ?? `${server.name} has no etcd log`
 }
 
-/** Asks the servers where their etcd logs end, if the spec's plan has to move the whole cluster. */
+/**
+ * Asks the servers where their etcd logs end, if the spec's plan has to move the whole cluster. `from` is the
+ * config that the plan starts from, which may declare servers lost.
+ */
 export const readEtcdLogs = async (
   context: OperationDeps,
   spec: ClusterSpec,
+  from?: ResolvedConfig,
 ): Promise<Readonly<Record<HostId, RaftPosition | string>> | undefined> => {
   const { state } = context
   const cluster = state.clusters.get(spec.cluster)
   if (cluster?.resolved.etcd === undefined) return undefined
   const quorum = quorumOfCluster(state, cluster, context.now())
   const voters = quorum.voters.flatMap(({ host }) => host ?? [])
-  const input = withConfirmedServers(previewInputOf(context, spec, voters))
+  const input = withConfirmedServers({
+    ...previewInputOf(context, spec, voters),
+    previous: from ?? cluster.resolved,
+  })
   const previous = input.previous ?? cluster.resolved
   if (!mustClusterMove({ ...input, previous, quorum }, resolveConfig(input).resolved.node)) return undefined
   const asked = inspectingServersOf(context, { ...cluster, resolved: previous }).map(
