@@ -20,7 +20,7 @@ export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
     'test/lab/{install*,bring-up,released-*,npm,container,state-files,new-certificate,clone,clean-up,lab,main,kinds,sickness,faults,unattended,unsupported-systems,units,private-ca,needrestart,up,up-beside-services,up-fails,agent-update*,update-drover}',
   ],
   ha: [
-    'test/lab/{ha-lifecycle,ha-partitions,ha-shrink,grow*,rollback-and-promotion,replace,moved,new-lease,new-router*,standalone,etcd-full,host-loss,coordinator-host-off,application-failover,application-health,template-late-fault,traefik-upgrades}',
+    'test/lab/{ha-lifecycle,ha-partitions,ha-shrink,grow*,rollback-and-promotion,replace,moved,new-lease,new-router*,remembered-members,standalone,etcd-full,host-loss,coordinator-host-off,application-failover,application-health,template-late-fault,traefik-upgrades}',
     'test/lab/steps/{etcd,etcd-log}',
   ],
   'stand-in': ['test/lab/k3s-*contract'],
