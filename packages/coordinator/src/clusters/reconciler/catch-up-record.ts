@@ -1,12 +1,5 @@
 // A database that is behind its hosts catches up in one step, before the cluster is planned again.
-import {
-  compareNames,
-  formatNameList,
-  createMessage,
-  type HostId,
-  nodeIpFromConfig,
-  type Time,
-} from '@drover/protocol'
+import { compareNames, formatNameList, createMessage, type HostId, type Time } from '@drover/protocol'
 import { hasFreshReport } from '../../core/planner/cluster-state/freshness.ts'
 import { confirmRecord, type Testimony } from '../../core/planner/resolve/confirm-record.ts'
 import { commit } from '../../fleet/commit.ts'
@@ -15,7 +8,7 @@ import { addressOfPeer } from '../../fleet/state/etcd-member-list.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
-import { knownMemberListOf } from '../../fleet/state/quorum.ts'
+import { configuredIpOf, knownMemberListOf } from '../../fleet/state/quorum.ts'
 import { formerMembersOf } from '../../fleet/state/replaced-hosts.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
@@ -62,9 +55,6 @@ export const catchUpRecord = async (context: CommitDeps & PlanningDeps, name: st
     ],
   })
 }
-
-const configuredIpOf = ({ facts }: HostRow): string | null =>
-  nodeIpFromConfig(facts?.value.facts.config?.text ?? '')
 
 const testimonyOf = (state: FleetState, cluster: ClusterRow, now: Time): Testimony | null => {
   const connected = (id: HostId | undefined): readonly HostRow[] => {

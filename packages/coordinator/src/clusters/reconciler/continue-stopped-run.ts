@@ -68,7 +68,7 @@ const isRepeatDue = ({ state, now }: CommitDeps, run: RunRow): boolean => {
 
 /**
  * Continues a run that has stopped only for a shutdown, its box's absence or a download, once that is over,
- * and automatic upkeep whose harmless step has failed or whose wait is over, after a delay.
+ * and upkeep whose harmless step has failed or whose wait is over, after a delay.
  */
 export const continueStoppedRun = async (context: CommitDeps, row: ClusterRow): Promise<void> => {
   const { state } = context

@@ -76,7 +76,7 @@ const unrecordedServersOf = ({ hosts }: FleetState, { name, resolved }: ClusterR
     return claim?.cluster === name && k3s?.datastore === 'etcd' && resolved.roles[id] !== 'server'
   })
 
-const configuredIpOf = ({ facts }: HostRow): string | undefined =>
+export const configuredIpOf = ({ facts }: HostRow): string | undefined =>
   nodeIpFromConfig(facts?.value.facts.config?.text ?? '') ?? undefined
 
 /** Returns the newest member list of each incarnation of which one is known, the newest first. */
